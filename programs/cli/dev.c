@@ -41,12 +41,10 @@
 enum { PATIENCE_MS = 30 * 1000, LOOK_MS = 5 };
 
 static const char credential_name[] = "developer";
-#define SAMPLE(metadata)                                                                           \
-    "document: { dsl: '1.0.3', namespace: default, name: sample, version: '1.0.0'" metadata " }\n" \
-    "do:\n"                                                                                        \
-    "  - greet: { call: sample.greet, with: { name: '${ .name }' } }\n"
-static const char plain_sample[] = SAMPLE("");
-static const char safe_sample[] = SAMPLE(",\n            metadata: { pawl: { defaults: safe } }");
+static const char sample[] =
+    "document: { dsl: '1.0.3', namespace: default, name: sample, version: '1.0.0' }\n"
+    "do:\n"
+    "  - greet: { call: sample.greet, with: { name: '${ .name }' } }\n";
 
 struct dev {
     const struct arguments *arguments;
@@ -219,8 +217,6 @@ static enum pawl_error cluster_await(struct dev *dev)
 /* It takes no work before all of them vote. */
 static enum pawl_error sample_deploy(struct dev *dev)
 {
-    const char *sample =
-        config_requires_defaults(&dev->machine.plan->config) ? safe_sample : plain_sample;
     enum pawl_error error;
     uint32_t waited_ms = 0;
     while ((error = pawl_deploy(dev->pawl, sample, NULL, &dev->diag)) == PAWL_E_NOT_BOOTSTRAPPED &&

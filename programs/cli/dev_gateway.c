@@ -8,8 +8,7 @@
 enum { PATH_BYTES = DEV_PATH_BYTES + 32 };
 
 static const char hello[] =
-    "document: { dsl: '1.0.3', namespace: default, name: hello, version: '0.2.0',\n"
-    "            metadata: { pawl: { defaults: safe } } }\n"
+    "document: { dsl: '1.0.3', namespace: default, name: hello, version: '0.2.0' }\n"
     "do:\n"
     "  - greet: { call: sample.greet, with: { name: '${ .name }' } }\n";
 

@@ -21,7 +21,8 @@ enum {
     LEVEL_DOUBTS = 17,         /* a doubtful value raises an incident, instead of a warning */
     LEVEL_GUARDED_WRITES = 17, /* a write that states nothing stops before it is repeated */
     RELEASE_LEVEL = 17,
-    LEVEL_NO_NEW_RULES_1 = 17, /* the first turn of a function must choose rules 2 */
+    LEVEL_NO_NEW_RULES_1 = 17,  /* the first turn of a function must choose rules 2 */
+    LEVEL_SAFE_BY_DEFAULT = 17, /* a version is stored with its `defaults` as they are written */
 };
 #define OLDEST_RELEASE "0.8.0" /* that supports OLDEST_LEVEL */
 

@@ -98,6 +98,8 @@ pawl_test(workflow_precondition_test SOURCES run/precondition_test.c ROOMS workf
   support_workflow)
 pawl_test(workflow_halt_test SOURCES recovery/halt_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_defaults_test SOURCES recovery/defaults_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_doubt_test SOURCES doubts/doubt_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_doubt_facts_test SOURCES doubts/facts_test.c ROOMS definition)

@@ -76,7 +76,7 @@ static enum pawl_error definition_make(struct bytes value, const struct reading 
     return PAWL_OK;
 }
 
-static const struct value_limits limits = {
+const struct value_limits definition_limits = {
     .bytes_max = DEFINITION_BYTES_MAX,
     .depth_max = DEFINITION_DEPTH_MAX,
     .nodes_max = DEFINITION_NODES_MAX,
@@ -95,7 +95,8 @@ static enum pawl_error text_read(struct bytes source, struct reading *reading,
     struct buffer value = {.limit = 0};
     struct yaml_places places = {.count = 0};
     reading->places = &places;
-    enum pawl_error error = yaml_read(source, &limits, &work, &value, &places, reading->diag);
+    enum pawl_error error =
+        yaml_read(source, &definition_limits, &work, &value, &places, reading->diag);
     if (error == PAWL_OK && reading->functions.size > 0)
         error = bundle(reading->functions, &value, &places, &reading->begin, &reading->end);
     if (error == PAWL_OK && value.size > DEFINITION_BYTES_MAX)
@@ -157,7 +158,7 @@ enum pawl_error definition_read_known(struct bytes source, const struct task_kin
     struct arena work = {.limit = 0};
     struct buffer value = {.limit = 0};
     const struct reading reading = {.kinds = kinds};
-    enum pawl_error error = yaml_read(source, &limits, &work, &value, NULL, NULL);
+    enum pawl_error error = yaml_read(source, &definition_limits, &work, &value, NULL, NULL);
     if (error == PAWL_OK)
         error = definition_make(buffer_bytes(&value), &reading, definition_out);
     buffer_done(&value);
@@ -168,7 +169,7 @@ enum pawl_error definition_read_known(struct bytes source, const struct task_kin
 enum pawl_error definition_load(struct bytes value, const struct task_kind *const kinds[],
                                 struct definition **definition_out, struct pawl_diag *diag)
 {
-    TRY(value_check(value, &limits, diag));
+    TRY(value_check(value, &definition_limits, diag));
     const struct reading reading = {.kinds = kinds, .diag = diag};
     return definition_make(value, &reading, definition_out);
 }

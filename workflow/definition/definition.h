@@ -19,6 +19,8 @@ struct definition;
 struct findings;
 struct task_kind;
 
+extern const struct value_limits definition_limits;
+
 /* Warnings of an accepted document: a list a linter prints. */
 struct definition_warning {
     struct pawl_diag diag;

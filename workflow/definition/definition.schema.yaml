@@ -23,13 +23,8 @@ properties:
     additionalProperties: false
     properties: { language: { const: jq }, mode: { const: strict } }
 
-# With `defaults: safe`, an expression as the name of a child is an error.
-if:
-  properties:
-    document:
-      required: [metadata]
-      properties: { metadata: { required: [pawl], properties: { pawl: { required: [defaults] } } } }
-then: { $ref: '#/$defs/literalChildren' }
+# An expression as the name of a child is an error.
+allOf: [{ $ref: '#/$defs/literalChildren' }]
 
 $defs:
   lint:
@@ -195,9 +190,9 @@ $defs:
               runLimit: { $ref: '#/$defs/runLimit' }
               defaults:
                 description: >-
-                  Retry transient failures, stop a branch with an incident on an uncaught error,
-                  and wait for running steps before compensating them.
-                const: safe
+                  With `standard`, no step is retried by default, and an uncaught error fails the
+                  run, as in the specification.
+                enum: [standard, safe]
               onFault:
                 description: Before an error ends a workflow, all that it has done is undone.
                 const: compensate

@@ -144,11 +144,11 @@ static enum pawl_error defaults_read(struct compile *compile, struct bytes node)
 {
     struct bytes text;
     TRY(node_want_string(compile, node, "defaults", &text));
-    if (!bytes_equal(text, BYTES_LITERAL("safe")))
+    compile->definition->is_standard = bytes_equal(text, BYTES_LITERAL("standard"));
+    if (!compile->definition->is_standard && !bytes_equal(text, BYTES_LITERAL("safe")))
         return compile_fail(compile, node, PAWL_E_INVALID,
                             FINDING(compile, INVALID_VALUE, named_string("key", "defaults")),
-                            "defaults can only be 'safe'");
-    compile->definition->is_safe = true;
+                            "defaults must be 'standard', or 'safe', which is the default");
     return PAWL_OK;
 }
 
@@ -436,7 +436,7 @@ enum pawl_error compile_document(struct compile *compile)
 
     /* The tasks of a function are placeholders, and no data flows between them. */
     const bool is_code = compile->definition->is_code;
-    if (compile_is_new(compile) && compile->definition->is_safe && !is_code) {
+    if (compile_is_new(compile) && !is_code) {
         TRY(repeated_children_reject(compile));
         TRY(bypassed_commits_reject(compile));
     }

@@ -14,7 +14,7 @@ enum wf_mutant {
     WF_MUTANT_NAMESPACE_IGNORED,     /* workers get the steps of every namespace */
     WF_MUTANT_TIMER_EARLY,           /* timers fire before they are due */
     WF_MUTANT_ATTEMPT_FORGOTTEN,     /* accepted failures are unknown once the step is tried anew */
-    WF_MUTANT_UNDO_DOUBLED, /* what an outer try runs again has two captures, if an inner one did */
+    WF_MUTANT_UNDO_DOUBLED,          /* what a try runs again has two captures */
     WF_MUTANT_LOOP_UNCOUNTED,     /* rounds of a loop inside a retried try share idempotency keys */
     WF_MUTANT_ROUND_UNNAMED,      /* so do those of a task that runs its list in rounds */
     WF_MUTANT_PAUSED_RUN_GOES_ON, /* a pause is noted, and nothing waits for its end */
@@ -70,7 +70,7 @@ enum wf_mutant {
     WF_MUTANT_ERASE_STALE_SCAN,  /* a version is deleted although it was used since the scan */
     WF_MUTANT_ERASE_CHILD_LEFT,  /* a deletion with children leaves the children */
     WF_MUTANT_ERASE_RECEIPT,     /* a second attempt gets its own answer, not the receipt */
-    WF_MUTANT_STEP_NOT_RETRIED,  /* a transient failure is raised despite `defaults: safe` */
+    WF_MUTANT_STEP_NOT_RETRIED,  /* a transient failure is raised instead of retried */
     WF_MUTANT_ERROR_NOT_STOPPED, /* an uncaught error fails the run despite the setting */
     WF_MUTANT_COMMIT_OMITTED,    /* the success of a committing step keeps the compensations */
     WF_MUTANT_COMMIT_UNASKED,    /* they run although such a step is in doubt */

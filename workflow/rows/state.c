@@ -642,6 +642,7 @@ static const struct field definition_row_fields[] = {
     FIELD(struct definition_row, has_ecma_patterns, 4, FIELD_BOOL),
     FIELD(struct definition_row, source, 5, FIELD_BINARY),
     FIELD(struct definition_row, is_withdrawn, 6, FIELD_BOOL),
+    FIELD(struct definition_row, is_safe_by_default, 7, FIELD_BOOL),
 };
 const struct schema schema_definition_row =
     SCHEMA("definition-row", struct definition_row, definition_row_fields);

@@ -689,8 +689,9 @@ struct definition_row {
     uint64_t deployed_us;
     bool has_format_4_rules; /* imported: it catches errors as it did in store format 4 */
     bool has_ecma_patterns;  /* in its schemas: it was deployed at cluster version 7 or later */
-    struct bytes source;     /* the deployed text; empty: not stored. Stays the last field */
-    bool is_withdrawn;       /* it is never the latest; only then does a field follow `source` */
+    struct bytes source;     /* the deployed text; empty: not stored */
+    bool is_withdrawn;       /* it is never the latest */
+    bool is_safe_by_default; /* otherwise a value without the key `defaults` is standard */
 };
 
 /* How long runs are kept after their end. */

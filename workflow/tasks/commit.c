@@ -1,5 +1,6 @@
 /* call: pawl.commit: discards the pending compensations of a scope, whose work is final. The option
  * `commit` makes a step do the same (run/recovery/commit.h). */
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/execute/compensate.h"
@@ -78,12 +79,8 @@ enum pawl_error commit_option_read(struct compile *compile, struct bytes options
                             FINDING(compile, MISPLACED_KEY, named_string("key", "commit")),
                             "'commit' applies only to a step whose result a worker reports; set it "
                             "on such a step, or call pawl.commit after this task");
-    if (!compile->definition->is_safe)
-        return compile_fail(compile, node, PAWL_E_INVALID,
-                            FINDING(compile, MISPLACED_KEY, named_string("key", "commit"),
-                                    named_string("requiredKey", "defaults")),
-                            "'commit' needs 'defaults: safe' in the document's metadata.pawl, "
-                            "without which a cancel waits for no step");
+    if (compile->definition->is_standard) /* which the previous release does not compile */
+        compile->definition->level = LEVEL_SAFE_BY_DEFAULT;
 
     if (node_get(options, "compensate", &other))
         return conflict_reject(compile, node, "compensate", "the step is never reversed");

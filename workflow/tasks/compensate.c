@@ -6,6 +6,7 @@
 
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/commits/passed_commit.h"
+#include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/state/failure.h"
 #include "workflow/tasks/kinds.h"
@@ -80,7 +81,8 @@ static enum pawl_error compensate_run(struct decide *decide, struct run *run, st
                                       const struct task *task)
 {
     TRY(wf_passed_commit_check(decide, run, token));
-    if (run->definition->is_safe && task->flow.kind == FLOW_END && run->tokens->next != NULL) {
+    if (task->flow.kind == FLOW_END && run->tokens->next != NULL &&
+        wf_undo_rule_applies(run, NULL, EV_DRAIN_STARTED)) {
         /* The other branches end anyway, and must not complete a step after the compensation. */
         wf_token_leave(token, wf_token_top(token)->input, task->flow);
         wf_move_park(token);

@@ -57,7 +57,7 @@ enum pawl_error stand_in_write(const struct scenarios *scenarios, const struct t
     snprintf(text, sizeof text,
              "do: [ { it: { call: '%s' } } ]\n"
              "document: { dsl: '1.0.3', namespace: '%.*s', name: '%.*s', version: '%.*s', "
-             "metadata: { pawl: { runBy: [ '",
+             "metadata: { pawl: { defaults: standard, runBy: [ '",
              type, (int)space.size, (const char *)space.data, (int)name.size,
              (const char *)name.data, (int)version.size, (const char *)version.data);
     buffer_append(&source, text, strlen(text));

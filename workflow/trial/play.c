@@ -496,8 +496,7 @@ static enum pawl_error child_incident_note(struct play *play, const struct view 
     memcpy(&row.parent.run, found.key.data, sizeof row.parent.run);
     TRY(codec_decode(&schema_incident_row, found.value, &play->work, &incident, NULL));
     TRY(staged_find(play->scenarios, &play->rows, row.parent.run, &play->work, &definition));
-    if (incident.resolved_us != 0 || definition == NULL ||
-        (!definition->is_safe && incident.doubt.size == 0))
+    if (incident.resolved_us != 0 || definition == NULL)
         return PAWL_OK;
     do {
         TRY(find_run(&rows, row.parent.run, &row));
@@ -510,7 +509,7 @@ static enum pawl_error child_incident_note(struct play *play, const struct view 
     return row.parent.step != 0 ? trail_note(&trail, &event) : PAWL_OK;
 }
 
-/* A child with safe defaults stops instead of failing, and its parent keeps waiting. */
+/* While a child is stopped, its parent keeps waiting. */
 static enum pawl_error child_incidents_note(struct play *play)
 {
     const struct view view = shelf_view(&play->rows);

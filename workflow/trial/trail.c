@@ -46,7 +46,7 @@ static bool is_compensate_task(const struct trail *trail, struct bytes pointer)
 /* A default retry repeats its step without scheduling it again. */
 static bool is_default_retry(const struct trail *trail, const struct journal_event *timer)
 {
-    if (!trail->definition->is_safe ||
+    if (trail->definition->is_standard ||
         !bytes_equal(timer->detail, BYTES_LITERAL(DETAIL_TIMER_RETRY)))
         return false;
     for (uint32_t i = 1; i < trail->definition->task_count; i++)

@@ -88,7 +88,7 @@ static void open_run_judge(void *self, struct bytes run, struct bytes why)
     pthread_mutex_unlock(&finder->injector->mutex);
 }
 
-/* Without safe defaults, a failed repetition fails its run instead of being retried. */
+/* Under `defaults: standard`, a failed repetition fails its run instead of being retried. */
 static void failed_run_judge(void *self, struct bytes run, struct bytes why)
 {
     const struct finder *finder = self;

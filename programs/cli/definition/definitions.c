@@ -7,7 +7,6 @@
 #include "programs/cli/definition/files.h"
 #include "programs/cli/definition/functions.h"
 #include "programs/cli/definition/lint.h"
-#include "programs/cli/definition/unsafe_list.h"
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/text_file.h"
 #include "programs/common/vocabulary/hints.h"
@@ -62,8 +61,7 @@ static enum exit_code refused(struct session *session, const char *path, struct 
 {
     struct pawl_diag here = {0};
     const char *hint = NULL;
-    if ((error == PAWL_E_INVALID || error == PAWL_E_UNSUPPORTED) &&
-        !reason_is(answer_reason(session->answer), REASON_SAFE_DEFAULTS_REQUIRED)) {
+    if (error == PAWL_E_INVALID || error == PAWL_E_UNSUPPORTED) {
         struct bytes finding;
         if (admission_check(source, &finding, &here) != PAWL_OK)
             hint = "pawl def lint lists all errors in the file";
@@ -212,8 +210,6 @@ static void list_print(struct bytes answer)
 
 enum exit_code definition_ls(const struct arguments *arguments)
 {
-    if (arguments->values[OPTION_UNSAFE] != NULL)
-        return unsafe_list_run(arguments);
     return session_list(arguments, pawl_definition_list, list_print);
 }
 

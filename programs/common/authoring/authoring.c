@@ -9,7 +9,6 @@
 #include "runtime/clock.h"
 #include "runtime/file.h"
 #include "runtime/zones.h"
-#include "workflow/definition/analysis/trap.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/shape/lint/warnings.h"
 #include "workflow/tasks/kinds.h"
@@ -40,16 +39,10 @@ static bool zone_exists(struct bytes name)
     return exists;
 }
 
-static enum pawl_error definition_review(struct compile *compile)
-{
-    TRY(unsafe_defaults_find(compile));
-    return data_flow_check(compile);
-}
-
 enum pawl_error authoring_lint(struct bytes source, struct bytes functions, struct arena *arena,
                                struct findings *findings_out, struct definition **definition_out)
 {
-    const struct definition_text text = {source, functions, zone_exists, definition_review};
+    const struct definition_text text = {source, functions, zone_exists, data_flow_check};
     return definition_lint(text, task_kinds, arena, findings_out, definition_out);
 }
 

@@ -76,7 +76,6 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_COMPACT] = {"compact", 'c', KIND_FLAG, 0, NULL},
     [OPTION_FROM] = {"from", 0, KIND_TEXT, 0, "STEP"},
     [OPTION_STRICT] = {"strict", 0, KIND_FLAG, 0, NULL},
-    [OPTION_UNSAFE] = {"unsafe", 0, KIND_FLAG, 0, NULL},
     [OPTION_LANG] = {"lang", 0, KIND_CHOICE, 0, "python|ts|go|java|c"},
     [OPTION_CODE] = {"code", 0, KIND_FLAG, 0, NULL},
     [OPTION_PACKAGE] = {"package", 0, KIND_TEXT, 0, "NAME"},

@@ -138,8 +138,7 @@ components:
         source: { type: string, description: The definition as YAML or JSON text. }
       example:
         source: &source |
-          document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0',
-                      metadata: { pawl: { defaults: safe } } }
+          document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0' }
           do:
             - charge: { call: payment.charge }
     Finding:

@@ -23,16 +23,14 @@ paths:
           application/yaml:
             schema: {type: string}
             example: &source |
-              document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0',
-                          metadata: { pawl: { defaults: safe } } }
+              document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0' }
               do:
                 - charge: {call: payment.charge, with: {amount: '${ .total }'}}
           application/json:
             x-raw: true
             schema: {type: object, additionalProperties: {}}
             example: &document
-              document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0',
-                          metadata: { pawl: { defaults: safe } } }
+              document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0' }
               do:
                 - charge: {call: payment.charge, with: {amount: '${ .total }'}}
       responses:

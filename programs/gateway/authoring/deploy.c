@@ -159,9 +159,7 @@ static void on_deployed(struct request *request, struct pawl_answer *answer)
         return;
     }
 
-    const struct reason reason = answer_reason(answer);
-    if (is_of_text && !reason_is(reason, REASON_SAFE_DEFAULTS_REQUIRED) &&
-        !reason_is(reason, REASON_USES_REMOVED)) {
+    if (is_of_text && !reason_is(answer_reason(answer), REASON_USES_REMOVED)) {
         reject(request, error, pawl_answer_detail(answer));
         return;
     }

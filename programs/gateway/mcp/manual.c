@@ -42,8 +42,7 @@ void manual_tools_write(struct buffer *list_out)
     manual_tool_write(reference_tool,
                       "Read a page of the reference of the definition language; start with "
                       "`tasks`. `authoring` describes test scenarios, `searching` queries, and "
-                      "`repairing` and `repairs` the rules of retry, set, skip, move and migrate. "
-                      "Give every new definition `defaults: safe` in document.metadata.pawl.",
+                      "`repairing` and `repairs` the rules of retry, set, skip, move and migrate.",
                       reference_arguments(), list_out);
     manual_tool_write(cookbook_tool,
                       "Read short, tested definitions of everyday processes, such as fan-out, "

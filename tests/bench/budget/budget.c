@@ -1,12 +1,11 @@
 /* What a step costs, without a clock: the three-step workflow on a cluster without machines
  * (cluster.h), a fixed number of them, everything counted that can be counted.
  *
- *   budget [--concurrency C] [--workflows N] [--payload BYTES] [--running N] [--document] [--safe]
+ *   budget [--concurrency C] [--workflows N] [--payload BYTES] [--running N] [--document]
  *          [--json]
  *
  * --running N puts a concurrency limit of N on each step type.
  * --document sends an order of documents.h instead of one string.
- * --safe gives the definition `defaults: safe`.
  *
  * Prints a name and a number a line; all numbers are per step. It measures from the end of one
  * flush of the leader to the end of a later one, at least N workflows. Under callgrind, with
@@ -33,7 +32,7 @@ enum {
 
 struct options {
     unsigned concurrency, workflows, payload_bytes, running;
-    bool is_json, is_document, is_safe;
+    bool is_json, is_document;
 };
 
 /* Everything that is counted, at one moment. */
@@ -122,7 +121,6 @@ static void warm_up(struct budget *budget)
     const unsigned concurrency = budget->options.concurrency;
     struct cluster *cluster = &budget->cluster;
     cluster->client->sends_document = budget->options.is_document;
-    cluster->client->is_safe = budget->options.is_safe;
     cluster_client_begin(cluster->client, concurrency, budget->options.payload_bytes);
     if (budget->options.running > 0)
         cluster_client_limit(cluster->client, budget->options.running);
@@ -271,8 +269,6 @@ static struct options read_options(int argc, char **argv)
             options.is_json = true;
         else if (strcmp(argv[i], "--document") == 0)
             options.is_document = true;
-        else if (strcmp(argv[i], "--safe") == 0)
-            options.is_safe = true;
         else if (i + 1 == argc)
             die("an option lacks its value", argv[i]);
         else if (strcmp(argv[i], "--concurrency") == 0)

@@ -13,8 +13,8 @@ enum { BODIES_BYTES_MAX = 1 << 28, TOKEN_KINDS = 256, STEP_TYPES = 3 };
 
 static const char *const step_types[STEP_TYPES] = {"bench.a", "bench.b", "bench.c"};
 
-#define DEFINITION(more)                                                                           \
-    "document: { dsl: '1.0.3', namespace: bench, name: steps, version: '1.0.0'" more " }\n"        \
+#define DEFINITION                                                                                 \
+    "document: { dsl: '1.0.3', namespace: bench, name: steps, version: '1.0.0' }\n"                \
     "do:\n"                                                                                        \
     "  - a: { call: bench.a, with: { data: '${ .data }' } }\n"                                     \
     "  - b: { call: bench.b, with: { data: '${ .data }' } }\n"                                     \
@@ -269,10 +269,7 @@ static void fill_document(struct cluster_client *client, unsigned payload_bytes)
 void cluster_client_begin(struct cluster_client *client, unsigned concurrency,
                           unsigned payload_bytes)
 {
-    const struct msg_deploy deploy = {
-        .source =
-            bytes_string(client->is_safe ? DEFINITION(", metadata: { pawl: { defaults: safe } }")
-                                         : DEFINITION(""))};
+    const struct msg_deploy deploy = {.source = bytes_string(DEFINITION)};
     struct bytes types[STEP_TYPES];
     for (size_t i = 0; i < STEP_TYPES; i++)
         types[i] = bytes_string(step_types[i]);

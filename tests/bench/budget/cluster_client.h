@@ -25,7 +25,7 @@ struct cluster_client {
     size_t dialled_count;
     uint64_t connection_count;
     uint64_t next_token;
-    bool is_deployed, sends_document, is_safe;
+    bool is_deployed, sends_document;
     unsigned start_count;                  /* to start in the next turn */
     uint64_t started, ended, acknowledged; /* workflows; workflows; reports */
     uint64_t frames, bytes;                /* sent */

@@ -140,7 +140,6 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add_number(parser, 'workflows', None, 'workflows to count')
     add_number(parser, 'running', None, 'concurrency limit on each step type (default: none)')
     parser.add_argument('--document', action='store_true', help='send an order, not one string')
-    parser.add_argument('--safe', action='store_true', help='set `defaults: safe`')
     parser.add_argument('--profile', type=Path, metavar='FILE', help="keep callgrind's output")
     form = parser.add_mutually_exclusive_group()
     form.add_argument('--json', action='store_true', help='print the figures as JSON')
@@ -154,7 +153,7 @@ def main(options: argparse.Namespace) -> None:
         raise BenchError('--check and --write-limits include a document; omit --document')
     require('valgrind', 'scripts/install --tests')
     build('budget')
-    words = given(options, 'concurrency', 'payload', 'workflows', 'running', 'document', 'safe')
+    words = given(options, 'concurrency', 'payload', 'workflows', 'running', 'document')
     counts = measure(words, options.profile, twice=options.check)
     if options.check or options.write_limits:
         document = measure(DOCUMENT_LOAD, None, twice=options.check)

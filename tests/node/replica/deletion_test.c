@@ -291,7 +291,7 @@ static void test_each_run_that_expires_with_work_is_counted_once(void **state)
                EACH(".", "{ rest: { wait: PT0.001S } }") ", { f: { raise: { error: { type: "
                                                          "runtime, status: 500 } } } },"
                                                          "{ l: { listen: { to: { one: { with: { "
-                                                         "type: x } } } } } }"),
+                                                         "type: x }, correlate: {} } } } } }"),
         PAWL_OK);
     assert_int_equal(ask(fixture, CLIENT, REQUEST_RETENTION_SET_FAILED, &rule), PAWL_OK);
     for (int i = 0; i < 2; i++) {

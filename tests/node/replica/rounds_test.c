@@ -49,7 +49,7 @@ static const struct construct {
      false},
     {"an event for itself",
      "do: [ { a: " WORK " }, { c: { emit: { event: { with: { type: told } } } } }, "
-     "{ d: { listen: { to: { one: { with: { type: told } } } } } }, { b: " WORK " } ]",
+     "{ d: { listen: { to: { one: { with: { type: told }, correlate: {} } } } } }, { b: " WORK " } ]",
      false},
     {"an event that begins another workflow",
      "do: [ { a: " WORK " }, { c: { emit: { event: { with: { type: begin } } } } } ]", false},

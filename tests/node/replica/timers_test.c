@@ -18,7 +18,7 @@
 #define HEAVY "{ heavy: { set: '${ last(range(100000)) }' } }"
 #define NAP   "{ nap: { wait: PT60S } }"
 #define WORK  "{ work: { call: a.work } }"
-#define HEAR  "{ hear: { listen: { to: { one: { with: { type: news } } } } } }"
+#define HEAR  "{ hear: { listen: { to: { one: { with: { type: news }, correlate: {} } } } } }"
 #define CHILD(name)                                                                                \
     "{ child: { run: { workflow: { namespace: default, name: " name ", version: '1.0.0' } } } }"
 
@@ -167,7 +167,7 @@ static void test_start_finds_the_event_rows_that_depend_on_its_run_id(void **sta
         single, 8,
         HEAD("default", "own") "do: [ { tell: { emit: { event: { with: { type: told } } } } },"
                                " { hear: { listen: { to: { one: { with: { type: paid,"
-                               " subject: '${ $workflow.id }' } } } } } } ]");
+                               " subject: '${ $workflow.id }' }, correlate: {} } } } } } ]");
     single_restart(single);
     single_attach(single, 1, 1, 2);
     const uint64_t loads_before = replica_status(single->replica).load_count;

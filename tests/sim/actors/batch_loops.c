@@ -13,8 +13,7 @@ enum { RUN_COUNT = 3, PAUSE_US_MAX = 8000000 };
     "{ " name ": { call: " EFFECT_APPLY ", with: { item: '${ $index }' },\n"                       \
     "    metadata: { pawl: { " EFFECT_COMPENSATION " } } } }"
 #define BATCH(version)                                                                             \
-    "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: " SIM_BATCH ",\n"               \
-    "            version: '" version "' }\n"                                                       \
+    SIM_STANDARD_HEAD(SIM_BATCH, version, "")                                                                                                             \
     "do:\n"                                                                                        \
     "- bill:\n"                                                                                    \
     "    for: { in: '[range(6)]' }\n"                                                              \

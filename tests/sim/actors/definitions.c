@@ -4,10 +4,12 @@
 
 #include "tests/workflow/ledger/effects.h"
 
-#define HEAD(name)                                                                                 \
-    "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: " name ", version: '1.0.0' }\n"
-#define LATER(name)                                                                                \
-    "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: " name ", version: '2.0.0' }\n"
+/* Workers fail these steps at random, and a seed may have no operator, so the runs must fail. */
+#define HEAD(name)  SIM_STANDARD_HEAD(name, "1.0.0", "")
+#define LATER(name) SIM_STANDARD_HEAD(name, "2.0.0", "")
+
+/* The stories (check/engine/promises.c) take each stored compensation for an effect. */
+#define IF_COMPLETED "compensateOn: [completed]"
 
 /* Its input as it is; in one run of eight, after more work than the loop does itself. */
 #define HEAVY "(select($workflow.id[-1:] < \"2\") | [] | .[250000] = 1 | empty), ."
@@ -58,22 +60,25 @@ static const char later_stubborn[] =
                       "  - finish: { call: a.three, with: { n: 3 } }\n";
 static const char later_saga[] =
     "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: saga, version: '2.0.0',\n"
-    "            metadata: { pawl: { onFault: compensate } } }\n"
+    "            metadata: { pawl: { defaults: standard, onFault: compensate } } }\n"
     "do:\n"
     "  - look: { call: a.one, with: { n: 0 } }\n"
     "  - reserve:\n"
     "      call: d.reserve\n"
     "      with: { n: 1 }\n"
-    "      metadata: { pawl: { compensate: { call: undo.release, with: { n: 11 } } } }\n"
+    "      metadata: { pawl: { " IF_COMPLETED
+    ", compensate: { call: undo.release, with: { n: 11 } } } }\n"
     "  - charge:\n"
     "      call: d.charge\n"
     "      with: { n: 2 }\n"
-    "      metadata: { pawl: { compensate: { call: undo.refund, with: { n: 12 } } } }\n"
+    "      metadata: { pawl: { " IF_COMPLETED
+    ", compensate: { call: undo.refund, with: { n: 12 } } } }\n"
     "  - weigh: { call: a.two, with: { n: 0 } }\n"
     "  - book:\n"
     "      call: d.book\n"
     "      with: { n: 3 }\n"
-    "      metadata: { pawl: { compensate: { call: undo.cancel, with: { n: 13 } } } }\n"
+    "      metadata: { pawl: { " IF_COMPLETED
+    ", compensate: { call: undo.cancel, with: { n: 13 } } } }\n"
     "  - ship: { call: d.ship, with: { n: 4 } }\n";
 static const char later_mend[] =
     LATER("mend") "do:\n"
@@ -84,14 +89,16 @@ static const char later_mend[] =
                   "        - reserve:\n"
                   "            call: d.reserve\n"
                   "            with: { n: '${ .n }' }\n"
-                  "            metadata: { pawl: { compensate: { call: undo.release, with: { n: 1 "
+                  "            metadata: { pawl: { " IF_COMPLETED
+                  ", compensate: { call: undo.release, with: { n: 1 "
                   "} } } }\n"
                   "        - pay:\n"
                   "            try:\n"
                   "              - charge:\n"
                   "                  call: d.charge\n"
                   "                  with: { n: 2 }\n"
-                  "                  metadata: { pawl: { compensate: { call: undo.refund, with: { "
+                  "                  metadata: { pawl: { " IF_COMPLETED
+                  ", compensate: { call: undo.refund, with: { "
                   "n: 2 } } } }\n"
                   "            catch:\n"
                   "              retry: { delay: { milliseconds: 50 }, limit: { attempt: { count: "
@@ -207,19 +214,21 @@ static const char later_rounds[] =
 #define SAGA_ASKS(version)                                                                         \
     "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: saga-asks, version: '" version  \
     "',\n"                                                                                         \
-    "            metadata: { pawl: { onFault: compensate } } }\n"                                  \
+    "            metadata: { pawl: { defaults: standard, onFault: compensate } } }\n"              \
     "use: { retries: { never: { when: '${ false }', limit: { attempt: { count: 1 } } } } }\n"      \
     "do:\n"                                                                                        \
     "  - reserve:\n"                                                                               \
     "      call: d.reserve\n"                                                                      \
     "      with: { n: '${ .n }' }\n"                                                               \
-    "      metadata: { pawl: { compensate: { call: undo.release, with: { n: 1 }, retry: never } "  \
+    "      metadata: { pawl: { " IF_COMPLETED                                                      \
+    ", compensate: { call: undo.release, with: { n: 1 }, retry: never } "                          \
     "} "                                                                                           \
     "}\n"                                                                                          \
     "  - charge:\n"                                                                                \
     "      call: d.charge\n"                                                                       \
     "      with: { n: 2 }\n"                                                                       \
-    "      metadata: { pawl: { compensate: { call: undo.refund, with: { n: 2 }, retry: never } } " \
+    "      metadata: { pawl: { " IF_COMPLETED                                                      \
+    ", compensate: { call: undo.refund, with: { n: 2 }, retry: never } } "                         \
     "}\n"                                                                                          \
     "  - ship:\n"                                                                                  \
     "      try: [ { send: { call: d.ship, with: { n: 3 } } } ]\n"                                  \
@@ -232,7 +241,7 @@ static const char later_rounds[] =
 #define FAMILY(version)                                                                            \
     "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE                                          \
     ", name: saga-family, version: '" version "',\n"                                               \
-    "            metadata: { pawl: { onFault: compensate } } }\n"                                  \
+    "            metadata: { pawl: { defaults: standard, onFault: compensate } } }\n"              \
     "use:\n"                                                                                       \
     "  functions: { ship: { do: [ { send: { call: d.ship, with: { n: '${ .n }' } } } ] } }\n"      \
     "  extensions:\n"                                                                              \
@@ -244,7 +253,8 @@ static const char later_rounds[] =
     "  - reserve:\n"                                                                               \
     "      call: d.reserve\n"                                                                      \
     "      with: { n: '${ .n }' }\n"                                                               \
-    "      metadata: { pawl: { compensate: { call: undo.release, with: { n: 1 } } } }\n"           \
+    "      metadata: { pawl: { " IF_COMPLETED                                                      \
+    ", compensate: { call: undo.release, with: { n: 1 } } } }\n"                                   \
     "  - trip:\n"                                                                                  \
     "      try:\n"                                                                                 \
     "        - child:\n"                                                                           \
@@ -269,7 +279,8 @@ static const char later_rounds[] =
 #define HASTE(version, limits)                                                                     \
     "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: haste, version: '" version      \
     "',\n"                                                                                         \
-    "  metadata: { pawl: { priority: '${ .n % 5 + 1 }', limits: { h.rate: " limits " } } } }\n"    \
+    "  metadata: { pawl: { defaults: standard, priority: '${ .n % 5 + 1 }', "                      \
+    "limits: { h.rate: " limits " } } } }\n"                                                       \
     "do:\n"                                                                                        \
     "  - all:\n"                                                                                   \
     "      for: { in: '[1, 2, 1]' }\n"                                                             \
@@ -294,8 +305,7 @@ static const char later_rounds[] =
     "      - { with: { type: news }, correlate: { n: { from: .data.n } } }\n"                      \
     "  read: envelope\n"
 #define NEWS(version)                                                                              \
-    "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: news, version: '" version       \
-    "' }\n"                                                                                        \
+    SIM_STANDARD_HEAD("news", version, "")                                                         \
     "do:\n"                                                                                        \
     "  - tell:\n"                                                                                  \
     "      emit: { event: { with: { type: news, data: { n: '${ .n % 5 }' } } } }\n"                \
@@ -305,7 +315,8 @@ static const char later_rounds[] =
     "      try:\n"                                                                                 \
     "        - three:\n"                                                                           \
     "            timeout: { after: PT4S }\n"                                                       \
-    "            listen: { to: { any: [ { with: { type: news } } ], until: length >= 3 } }\n"      \
+    "            listen: { to: { any: [ { with: { type: news }, correlate: {} } ],\n"              \
+    "                            until: length >= 3 } }\n"                                         \
     "            foreach: { do: [ { note: { call: a.one, with: { n: '${ $index | " HEAVY           \
     " }' } } } ] }\n"                                                                              \
     "            output: { as: $input }\n"                                                         \
@@ -330,9 +341,8 @@ static const char later_rounds[] =
     "          foreach: { do: [ { read: { call: a.two, with: { n: '${ $index }' } } } ] }\n"       \
     "  - own:\n"                                                                                   \
     "      try:\n"                                                                                 \
-    "        - word: { timeout: { after: PT2S }, listen: { to: { one: { with: { type: word } } } " \
-    "} "                                                                                           \
-    "}\n"                                                                                          \
+    "        - word: { timeout: { after: PT2S }, \n"                                               \
+    "                  listen: { to: { one: { with: { type: word }, correlate: {} } } } }\n"       \
     "      catch: { as: late }\n"                                                                  \
     "  - done: { call: a.three, with: { n: 2 } }\n"
 
@@ -440,20 +450,23 @@ const struct sim_definition sim_definitions[] = {
      later_stubborn, false},
     {"saga",
      "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: saga, version: '1.0.0',\n"
-     "            metadata: { pawl: { onFault: compensate } } }\n"
+     "            metadata: { pawl: { defaults: standard, onFault: compensate } } }\n"
      "do:\n"
      "  - reserve:\n"
      "      call: d.reserve\n"
      "      with: { n: '${ .n }' }\n"
-     "      metadata: { pawl: { compensate: { call: undo.release, with: { n: 1 } } } }\n"
+     "      metadata: { pawl: { " IF_COMPLETED
+     ", compensate: { call: undo.release, with: { n: 1 } } } }\n"
      "  - charge:\n"
      "      call: d.charge\n"
      "      with: { n: 2 }\n"
-     "      metadata: { pawl: { compensate: { call: undo.refund, with: { n: 2 } } } }\n"
+     "      metadata: { pawl: { " IF_COMPLETED
+     ", compensate: { call: undo.refund, with: { n: 2 } } } }\n"
      "  - book:\n"
      "      call: d.book\n"
      "      with: { n: 3 }\n"
-     "      metadata: { pawl: { compensate: { call: undo.cancel, with: { n: 3 } } } }\n"
+     "      metadata: { pawl: { " IF_COMPLETED
+     ", compensate: { call: undo.cancel, with: { n: 3 } } } }\n"
      "  - ship: { call: d.ship, with: { n: 4 } }\n",
      later_saga, false},
     {"mend",
@@ -463,7 +476,8 @@ const struct sim_definition sim_definitions[] = {
                   "        - reserve:\n"
                   "            call: d.reserve\n"
                   "            with: { n: '${ .n }' }\n"
-                  "            metadata: { pawl: { compensate: { call: undo.release, with: { n: 1 "
+                  "            metadata: { pawl: { " IF_COMPLETED
+                  ", compensate: { call: undo.release, with: { n: 1 "
                   "} } } }\n"
                   "        - pay:\n"
                   "            try:\n"

@@ -4,6 +4,11 @@
 
 #include "proto/base/bytes.h"
 
+/* The head of a definition whose runs fail at an uncaught error. */
+#define SIM_STANDARD_HEAD(name, version, options)                                                  \
+    "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: " name ", version: '" version   \
+    "',\n  metadata: { pawl: { defaults: standard, " options " } } }\n"
+
 #define SIM_NAMESPACE "sim"
 
 enum { SIM_VERSIONS = 2 };

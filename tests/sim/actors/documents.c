@@ -9,19 +9,18 @@
 
 enum { RUN_COUNT = 4 };
 
-static const char source[] =
-    "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: " SIM_DOCUMENTS ",\n"
-    "  version: '1.0.0' }\n"
-    "do:\n"
-    "- grow:\n"
-    "    for: { in: '[range(8)]' }\n"
-    "    do:\n"
-    "    - add:\n"
-    "        call: a.one\n"
-    "        with: { n: '${ $item }', series: '${ $context.series }' }\n"
-    "        export:\n"
-    "          as: '($context.series // [70000])[-500:] | {series: (. + [.[-1] + range(1; "
-    "200)])}'\n";
+static const char source[] = SIM_STANDARD_HEAD(
+    SIM_DOCUMENTS, "1.0.0",
+    "") "do:\n"
+        "- grow:\n"
+        "    for: { in: '[range(8)]' }\n"
+        "    do:\n"
+        "    - add:\n"
+        "        call: a.one\n"
+        "        with: { n: '${ $item }', series: '${ $context.series }' }\n"
+        "        export:\n"
+        "          as: '($context.series // [70000])[-500:] | {series: (. + [.[-1] + range(1; "
+        "200)])}'\n";
 static const struct sim_definition documents = {SIM_DOCUMENTS, source, source, false};
 
 void workload_add_documents(struct workload *workload, const struct random *root,

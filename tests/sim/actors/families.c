@@ -1,4 +1,4 @@
-/* Starts families of random definitions (shapes.h), some with `defaults: safe`. An operator repairs
+/* Starts families of random definitions (shapes.h), safe and standard ones. An operator repairs
  * and cancels them. The effect ledger (books.h) checks the outcome. */
 #include <assert.h>
 #include <stdio.h>

@@ -8,18 +8,23 @@
 
 enum { RUN_COUNT = 6, GAP_US_MAX = 1000000 };
 
-static const char source[] =
-    "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: " SIM_GATHERING ",\n"
-    "  version: '1.0.0', metadata: { pawl: { record: [ arguments ], attributes: { size: 0 } } } }\n"
-    "do:\n"
-    "- batch:\n"
-    "    listen: { to: { any: [ { with: { type: word } } ] } }\n"
-    "    metadata: { pawl: { gather: { quiet: PT0.8S, max: PT1.5S, count: 4 } } }\n"
-    "    timeout: { after: PT20S }\n"
-    "- mark: { call: pawl.attributes, with: { size: '${ length }' } }\n"
-    "- push: { call: a.one, with: { n: '${ length }' } }\n"
-    "- until: { wait: '${ now + 2 | floor | localtime(\"+02:00\") | mktime(\"+02:00\") | todate }' "
-    "}\n";
+static const char source[] = SIM_STANDARD_HEAD(
+    SIM_GATHERING, "1.0.0",
+    "record: [ arguments ], attributes: { size: 0 }") "do:\n"
+                                                      "- batch:\n"
+                                                      "    listen: { to: { any: [ { with: { type: "
+                                                      "word }, correlate: {} } ] } }\n"
+                                                      "    metadata: { pawl: { gather: { quiet: "
+                                                      "PT0.8S, max: PT1.5S, count: 4 } } }\n"
+                                                      "    timeout: { after: PT20S }\n"
+                                                      "- mark: { call: pawl.attributes, with: { "
+                                                      "size: '${ length }' } }\n"
+                                                      "- push: { call: a.one, with: { n: '${ "
+                                                      "length }' } }\n"
+                                                      "- until: { wait: '${ now + 2 | floor | "
+                                                      "localtime(\"+02:00\") | mktime(\"+02:00\") "
+                                                      "| todate }' "
+                                                      "}\n";
 static const struct sim_definition gathering = {SIM_GATHERING, source, source, false};
 
 /* The intent is sent after the answer to the one before. */

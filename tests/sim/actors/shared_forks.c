@@ -15,7 +15,7 @@ enum { RUN_COUNT = 4 };
     "{ call: " type ", with: { n: 1 }, export: { as: '$context | ." field " += 1' } }"
 #define THRICE(type) "{ for: { in: '[range(3)]' }, do: [ add: " COUNT(type, "count") " ] }"
 static const char source[] =
-    "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: shared, version: '1.0.0' }\n"
+    SIM_STANDARD_HEAD("shared", "1.0.0", "")
     "do:\n"
     "- scope:\n"
     "    try:\n"

@@ -12,7 +12,7 @@ enum { SIGNAL_COUNT = 16, KEY_COUNT = 3 };
     "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: " SIM_SIGNALLED ",\n"           \
     "            version: '" version "' }\n"                                                       \
     "do:\n"                                                                                        \
-    "- one: { listen: { to: { one: { with: { type: " SIM_SIGNALLED " } } } } }\n"                  \
+    "- one: { listen: { to: { one: { with: { type: " SIM_SIGNALLED " }, correlate: {} } } } }\n"   \
     "- answer: { call: pawl.reply, with: { id: '${ .[0] }' } }\n"                                  \
     "- rest: { wait: PT1S }\n"
 

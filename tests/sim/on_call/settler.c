@@ -12,8 +12,7 @@
 
 static const char source[] =
     "document: { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: " SIM_DOUBTED
-    ", version: '1.0.0',\n"
-    "            metadata: { pawl: { defaults: safe } } }\n"
+    ", version: '1.0.0' }\n"
     "do:\n"
     "  - charge:\n"
     "      call: f.slow\n"

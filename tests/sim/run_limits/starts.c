@@ -14,7 +14,7 @@ enum { BURST_COUNT = 2, BURST_RUNS = 10, GAP_US_MAX = 1500000 };
 static const char source[] =
     "document:\n"
     "  { dsl: '1.0.3', namespace: " SIM_NAMESPACE ", name: " SIM_METERED ", version: '1.0.0',\n"
-    "    metadata: { pawl: { runLimit: { running: 4, key: '.n % 3',\n"
+    "    metadata: { pawl: { defaults: standard, runLimit: { running: 4, key: '.n % 3',\n"
     "      each: { runningFrom: 'if .n % 3 == 0 then 1 else 2 end' } } } } }\n"
     "do:\n" STEP("first", "a.one") STEP("second", "a.two") STEP("third", "a.three");
 static const struct sim_definition metered = {SIM_METERED, source, source, false};

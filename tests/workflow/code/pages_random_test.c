@@ -229,7 +229,7 @@ static uint32_t seed_play(uint64_t seed, uint32_t paged_from, char *descriptions
     worker_put(1, 500);
     driver_deploy(FUNCTION("1.0.0", "") "timeout: { after: PT2.5S }\n");
     driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") "do: [ { a: { listen: { to: { one: { with: "
-                                                  "{ type: end } } } } } } ]\n");
+                                                  "{ type: end }, correlate: {} } } } } } ]\n");
     driver_start("fn", "x", "1");
     turn("x", START, RULES_2 ", 'more': true");
     player.run = world_run(&driven, "test", "x");

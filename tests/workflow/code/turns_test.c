@@ -307,13 +307,11 @@ static void a_paused_function_takes_no_turn(void **state)
 static void the_task_needs_its_own_safe_definition(void **state)
 {
     (void)state;
-    driver_assert_rejected(DRIVER_HEAD("a", "1.0.0", "") "do: [ { f: { call: pawl.code } } ]",
-                           "defaults: safe");
-    driver_assert_rejected(
-        DRIVER_HEAD("a", "1.0.0",
-                    ", metadata: { pawl: { defaults: safe } }") "do: [ { f: { call: pawl.code } }, "
-                                                                "{ g: { wait: PT1S } } ]",
-        "the only task");
+    driver_assert_rejected(STANDARD_HEAD("a", "1.0.0") "do: [ { f: { call: pawl.code } } ]",
+                           "defaults: standard");
+    driver_assert_rejected(DRIVER_HEAD("a", "1.0.0", "") "do: [ { f: { call: pawl.code } }, "
+                                                         "{ g: { wait: PT1S } } ]",
+                           "the only task");
     driver_assert_rejected(FUNCTION("3.0.0", "calls: { c: { call: pawl.commit } }"), "single step");
 
     driver_deploy(FUNCTION("3.0.0", ""));

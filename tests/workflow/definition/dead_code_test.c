@@ -15,6 +15,7 @@
 #define END        "{ e: { wait: PT1S, then: end } }"
 #define RAISE      "{ r: { raise: { error: { type: runtime, status: 500 } } } }"
 #define THEN_B(a)  "do: [ { a: { " a " } }, { b: { wait: PT1S } } ]"
+#define REPEATABLE ", metadata: { pawl: { atMostOnce: false } }"
 #define HTTP(with) THEN_B("call: http, with: { " with " }")
 
 struct row {
@@ -166,9 +167,11 @@ static void test_arguments_that_the_connector_rejects(void **state)
         {"use: { functions: { f: { call: http, with: { method: get, endpoint: 'ftp://a' } } } }\n"
          "do: [ { a: { call: f } }, { b: { call: f } } ]",
          "must begin with https://"},
-        {THEN_B("run: { script: { language: ruby, code: x } }"), "must be in 'js' or 'python'"},
-        {THEN_B("run: { script: { language: python, code: x } }"), NULL},
-        {THEN_B("run: { container: { image: i, lifetime: { cleanup: eventually, after: PT1S } } }"),
+        {THEN_B("run: { script: { language: ruby, code: x } }" REPEATABLE),
+         "must be in 'js' or 'python'"},
+        {THEN_B("run: { script: { language: python, code: x } }" REPEATABLE), NULL},
+        {THEN_B("run: { container: { image: i, lifetime: { cleanup: eventually, after: PT1S } } "
+                "}" REPEATABLE),
          "'cleanup' must be"},
     };
     (void)state;

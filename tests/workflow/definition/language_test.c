@@ -100,6 +100,16 @@ static bool result_find(struct page *page, struct bytes id, enum pawl_error *err
     return *error_out != PAWL_E_NOT_READY;
 }
 
+/* Fails a run that has stopped at an uncaught error. */
+static bool gives_up(struct page *page, struct bytes id)
+{
+    struct command command = {.kind = CMD_CONTROL,
+                              .control = {.act = CONTROL_GIVE_UP,
+                                          .namespace_name = BYTES_LITERAL("default"),
+                                          .workflow_id = id}};
+    return decide(page, &command)->rejection == PAWL_OK;
+}
+
 /* Steps are done as they are handed out, and time passes when there is none. */
 static bool run_play(struct page *page, struct bytes id, enum pawl_error *error_out,
                      struct bytes *answer_out)
@@ -112,6 +122,8 @@ static bool run_play(struct page *page, struct bytes id, enum pawl_error *error_
             step_done(page, &handout);
             continue;
         }
+        if (gives_up(page, id))
+            continue;
         const struct shelf_row *timer = world_first(&page->world, TABLE_TIMER);
         if (timer == NULL)
             return false;

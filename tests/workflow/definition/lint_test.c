@@ -12,6 +12,10 @@
 #include "workflow/definition/read/finding.h"
 #include "workflow/tasks/kinds.h"
 
+#define ASK "call: pawl.human, with: { title: t, groups: [g] }"
+#define STANDARD                                                                                   \
+    "document: { dsl: '1.0.3', namespace: n, name: d, version: '1.0.0', "                          \
+    "metadata: { pawl: { defaults: standard } } }\n"
 #define HEAD "document: { dsl: '1.0.3', namespace: n, name: d, version: '1.0.0' }\n"
 /* A document without a trap of its own. */
 #define PATIENT HEAD "timeout: { after: PT1H }\n"
@@ -184,11 +188,11 @@ static void test_trap_is_warned_of(void **state)
          {{5, 17, "replaces all of $context, including what 'a'"}}},
         {PATIENT "do:\n- a: { set: { x: .id, y: $context.id, z: [ .5, '$5', ... ] } }\n",
          {{4, 18, "'.id' is a literal"}, {4, 26, "'$context.id' is a literal"}}},
-        {PATIENT "do:\n"
-                 "- which: { switch: [ { low: { when: .x < 9, then: a } },\n"
-                 "                     { high: { when: .x > 9, then: b } } ] }\n"
-                 "- a: { call: x }\n"
-                 "- b: { call: y }\n",
+        {STANDARD "timeout: { after: PT1H }\ndo:\n"
+                  "- which: { switch: [ { low: { when: .x < 9, then: a } },\n"
+                  "                     { high: { when: .x > 9, then: b } } ] }\n"
+                  "- a: { call: x }\n"
+                  "- b: { call: y }\n",
          {{4, 3, "if no case of 'which' matches, the flow falls through into the case 'low'"},
           {6, 3, "falls through to 'b', as in the case 'high'"}}},
         {PATIENT "do:\n"
@@ -199,12 +203,12 @@ static void test_trap_is_warned_of(void **state)
                  "              { e: { wait: PT1S } } ] }\n",
          {{5, 3, "'b' is unreachable"}, {8, 17, "'e' is unreachable"}}},
         {HEAD "do:\n"
-              "- a: { call: x }\n"
-              "- b: { call: x, timeout: { after: PT1S } }\n"
-              "- c: { timeout: { after: PT1S }, do: [ { d: { call: x } } ] }\n"
-              "- e: { try: [ { f: { call: x } } ],\n"
+              "- a: { " ASK " }\n"
+              "- b: { " ASK ", timeout: { after: PT1S } }\n"
+              "- c: { timeout: { after: PT1S }, do: [ { d: { " ASK " } } ] }\n"
+              "- e: { try: [ { f: { " ASK " } } ],\n"
               "       catch: { retry: { limit: { attempt: { count: 1, duration: PT1S } } },\n"
-              "                do: [ { g: { call: x } } ] } }\n",
+              "                do: [ { g: { " ASK " } } ] } }\n",
          {{3, 3, "'a' has no timeout"}, {8, 25, "'g' has no timeout"}}},
         {PATIENT "do:\n- a: { try: [], catch: { retry: {} } }\n",
          {{4, 17, "can never run"}, {4, 33, "retries forever"}}},

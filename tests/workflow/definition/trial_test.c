@@ -11,7 +11,9 @@
 #include "workflow/tasks/kinds.h"
 #include "workflow/trial/judge.h"
 
-#define HEAD "document: { dsl: '1.0.3', namespace: shop, name: d, version: '1.0.0' }\n"
+#define HEAD                                                                                       \
+    "document: { dsl: '1.0.3', namespace: shop, name: d, version: '1.0.0', "                       \
+    "metadata: { pawl: { defaults: standard } } }\n"
 
 enum { SAID_MAX = 8 };
 
@@ -393,9 +395,7 @@ static void test_cancel(void **state)
     static const struct example examples[] = {
         {SAGA, ONE(CANCEL "expect: { compensations: [free], took: PT1H }"), {NULL}},
         {SAGA, ONE("cancel: { after: PT0S }, expect: { path: [room, stay] }"), {NULL}},
-        {SAGA,
-         ONE(CANCEL "steps: { book: { after: never } }, expect: { compensations: [] }"),
-         {NULL}},
+        {SAGA, ONE(CANCEL "steps: { book: { after: never } }, expect: { incident: room }"), {NULL}},
         {SAGA,
          ONE(CANCEL "steps: { free: { error: runtime } }, expect: { incident: room }"),
          {NULL}},
@@ -455,10 +455,9 @@ static void test_declared_limits_hold_nothing_back(void **state)
         {"document: { dsl: '1.0.3', namespace: test, name: d, version: '1.0.0',\n"
          "            metadata: { pawl: { priority: 1, limits: { q: { rate: 1/h } } } } }\n"
          "do: [ { a: { call: q } }, { b: { call: q } } ]\n",
-         FILE
-         "scenarios:\n"
-         "  works: { steps: { a: {}, b: {} }, expect: { took: PT0S, path: [ a, b ] } }\n"
-         "  down: { steps: { a: { error: breaker-open } }, expect: { error: { status: 503 } } }\n",
+         FILE "scenarios:\n"
+              "  works: { steps: { a: {}, b: {} }, expect: { took: PT0S, path: [ a, b ] } }\n"
+              "  down: { steps: { a: { error: breaker-open } }, expect: { incident: a } }\n",
          {NULL}},
     };
     CHECK_ALL(examples);
@@ -466,7 +465,8 @@ static void test_declared_limits_hold_nothing_back(void **state)
 
 #define DECLARED(name)                                                                             \
     "document: { dsl: '1.0.3', namespace: shop, name: d, version: '1.0.0', metadata: { pawl: {\n"  \
-    "  steps: { " name ": { input: { properties: { amount: { type: number } } },\n"                \
+    "  defaults: standard, "                                                                       \
+    "steps: { " name ": { input: { properties: { amount: { type: number } } },\n"                  \
     "                       output: { required: [id], type: object } } } } } }\n"
 
 static void test_mocks_and_arguments_match_the_schemas_of_steps(void **state)

@@ -18,7 +18,7 @@ enum { WORKS_MAX = 40, RUNS_MAX = 24, WORK_KEY_BYTES = 160, NO_RUN = RUNS_MAX };
 enum happened { NOT_HAPPENED, MAYBE, HAPPENED };
 
 enum trait {
-    TRAIT_SAFE = 1, /* its definition has `defaults: safe` */
+    TRAIT_SAFE = 1, /* its definition has no `defaults: standard` */
     TRAIT_COMPENSABLE = 2,
     TRAIT_EAGER = 4, /* it is also compensated in doubt */
     TRAIT_ONCE = 8,

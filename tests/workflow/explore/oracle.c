@@ -170,8 +170,8 @@ void oracle_judge_assignment(const struct state *state, const struct work *work,
 void oracle_judge_revocation(const struct state *state, const struct work *work,
                              const struct calls *calls)
 {
-    const bool is_awaited = calls == &work->forward && (work->traits & TRAIT_SAFE) != 0 &&
-                            (work->traits & (TRAIT_COMPENSABLE | TRAIT_COMMITS)) != 0;
+    const bool is_awaited =
+        calls == &work->forward && (work->traits & (TRAIT_COMPENSABLE | TRAIT_COMMITS)) != 0;
     if (is_awaited && !state->books.is_forced)
         work_fail(state, work, "needless: a drain has revoked the step");
 

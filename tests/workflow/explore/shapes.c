@@ -7,7 +7,7 @@
  *
  *   @  the tasks that a wrapper contains    ~  an expression for the current item, or null
  *   #  a digit that makes a name unique     ^  "p" if a commit here covers that work
- *   &  "safe" under `defaults: safe`        %  the definition of the child
+ *   &  "safe" in a safe definition          %  the definition of the child
  *   !  "p" if `commit: workflow` here covers that work */
 #define TASK(name, body) "{ " name ": { " body " } }, "
 #define WITH(work, traits, protects)                                                               \
@@ -278,7 +278,7 @@ static struct buffer *source_start(struct shape *shape, const char *name, const 
     (void)snprintf(head, sizeof head,
                    "document: { dsl: '1.0.3', namespace: test, name: %s, version: '%s', "
                    "metadata: { pawl: { %s%s%s } } }\n",
-                   name, version, is_safe ? "defaults: safe, " : "",
+                   name, version, is_safe ? "" : "defaults: standard, ",
                    is_request ? "request: { withdraw: exit }, " : "",
                    compensates ? "onFault: compensate" : "");
 

@@ -30,7 +30,7 @@ struct shape {
     size_t source_count;
 
     enum remainder remainder;
-    bool is_safe;         /* the first definition has `defaults: safe` */
+    bool is_safe;         /* the first definition has no `defaults: standard` */
     bool survives_outage; /* all of them have, and no policy replaces their retries */
     bool has_items;       /* the content runs for the items 1 and 2 */
     bool has_retry;       /* a `try` can send completed steps again */

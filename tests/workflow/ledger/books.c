@@ -147,7 +147,7 @@ static void failure_check(const struct book_page *page)
 {
     const struct definition *definition = page->definition;
     struct problem error;
-    if (!definition->is_safe || definition->compensates_on_fault || page->run->is_given_up ||
+    if (definition->is_standard || definition->compensates_on_fault || page->run->is_given_up ||
         page->run->is_migrated)
         return;
     problem_unpack(

@@ -11,14 +11,14 @@
  *                  and one that completes as its branch loses, are compensated or named too.
  *   interrupted    A compensation that has started finishes, or opens an incident. If a timeout
  *                  or `terminate` ends it, what it leaves is named.
- *   needless       Nothing else is named. With `defaults: safe`, a step that has a
- *                  compensation becomes doubtful only by a timeout, a lost worker, an ambiguous
- *                  error, a detachment, a withdrawal, `terminate`, `skip` or `move`.
+ *   needless       Nothing else is named. A step that has a compensation becomes doubtful only by a
+ *                  timeout, a lost worker, an ambiguous error, a detachment, a withdrawal,
+ *                  `terminate`, `skip` or `move`.
  *                  A harmless step, and a late success that was compensated afterwards, are notes.
  *   missed         An effect that remains is a note only if it is harmless or its error is handled.
  *   miscounted     `show` counts as many unknown outcomes and notes as it lists.
- *   failed         With `defaults: safe`, a run fails only where its author or `give-up` says so.
- *   unretried      With `defaults: safe`, a brief outage does not fail a task.
+ *   failed         A safe run fails only where its author or `give-up` says so.
+ *   unretried      A brief outage does not fail a task of a safe run.
  *   misrecorded    The history has the effect that the worker stated, and a late report proves
  *                  only an effect that has happened.
  *   resent         A step that its worker reported as done, and an at-most-once step that may have

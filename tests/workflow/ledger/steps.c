@@ -212,7 +212,7 @@ static bool is_ambiguous(const struct problem *error, bool is_retryable)
 
 static bool has_default_retries(const struct definition *definition, const struct task *task)
 {
-    if (!definition->is_safe || task == NULL || task->is_at_most_once)
+    if (definition->is_standard || task == NULL || task->is_at_most_once)
         return false;
     for (; task->index != 0; task = definition->tasks[task->owner])
         if (task->catch_spec != NULL && task->catch_spec->retry != NULL)
@@ -313,7 +313,7 @@ static void end_follow(const struct book_page *page, const struct journal_event 
     } else if (assignment->is_held && event->kind != EV_STEP_RETURNED) {
         assignment->may_straggle = event->kind != EV_STEP_DETACHED;
         entry->was_left |= event->kind != EV_STEP_ABANDONED;
-        entry->is_doubtful |= event->kind != EV_STEP_ABANDONED || !page->definition->is_safe ||
+        entry->is_doubtful |= event->kind != EV_STEP_ABANDONED ||
                               (holder_of(page->definition, event->task) == NULL &&
                                (!entry->commits || page->run->is_migrated)) ||
                               book_is_forced(page, event->task) ||

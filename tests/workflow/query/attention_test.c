@@ -9,7 +9,7 @@
 #include "tests/workflow/support/driver.h"
 #include "tests/workflow/support/old_rows.h"
 
-#define D(name, tasks) DRIVER_HEAD(name, "1.0.0", "") "do: [ " tasks " ]\n"
+#define D(name, tasks) STANDARD_HEAD(name, "1.0.0") "do: [ " tasks " ]\n"
 #define WORK           "{ work: { call: work } }"
 #define NOTICE         "{ notice: { call: work, metadata: { pawl: { harmless: true } } } }"
 
@@ -240,9 +240,7 @@ static void test_an_older_run_that_retention_keeps_is_counted(void **state)
 static void test_only_a_long_delay_that_a_worker_asks_for_is_postponed(void **state)
 {
     (void)state;
-    driver_deploy(
-        DRIVER_HEAD("safe", "1.0.0", ", metadata: { pawl: { defaults: safe } }") "do: [ " CHARGE
-                                                                                 ", " WORK " ]");
+    driver_deploy(DRIVER_HEAD("safe", "1.0.0", "") "do: [ " CHARGE ", " WORK " ]");
     driver_deploy(D("daily", TRIED("retry: { delay: P1D }")));
     start("safe", "soon");
     step_postpone(HOUR_MS);

@@ -12,7 +12,7 @@
 #include "tests/workflow/support/old_rows.h"
 #include "workflow/query/scan/source.h"
 
-#define D(name, tasks)   DRIVER_HEAD(name, "1.0.0", "") "do: [ " tasks " ]\n"
+#define D(name, tasks)   STANDARD_HEAD(name, "1.0.0") "do: [ " tasks " ]\n"
 #define MARK(name, with) "{ " name ": { call: pawl.attributes, with: { " with " } } }"
 #define WORK(name)       "{ " name ": { call: work } }"
 #define CHILD(name, more)                                                                          \
@@ -20,7 +20,8 @@
     "}"
 #define STAGES                                                                                     \
     DRIVER_HEAD("d", "1.0.0",                                                                      \
-                ", metadata: { pawl: { attributes: { stage: new, due: true, shop: 1 } } }")        \
+                ", metadata: { pawl: { defaults: standard, "                                       \
+                "attributes: { stage: new, due: true, shop: 1 } } }")                              \
     "do: [ " WORK("a") ", " MARK("b", "stage: paid, due: null, total: '${ . }'") ", " WORK(        \
         "c") ", " MARK("d", "stage: sent") " ]\n"
 

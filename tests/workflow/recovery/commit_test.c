@@ -415,7 +415,6 @@ static void test_a_fork_needs_the_doubt_settled(void **state)
 static void test_unsafe_combinations_are_rejected(void **state)
 {
     (void)state;
-    driver_assert_rejected(PLAIN DO(SHIP), "needs 'defaults: safe'");
     driver_assert_rejected(WITH("compensate: { call: undo }"), "excludes 'compensate'");
     driver_assert_rejected(WITH("harmless: true"), "excludes 'harmless'");
     driver_assert_rejected(WITH("callback: { secret: url }"), "excludes 'callback'");

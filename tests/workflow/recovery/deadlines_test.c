@@ -100,7 +100,7 @@ static const struct situation {
         const char *plain, *renewing; /* the consequences of a migration; + marks `renewable` */
         int minutes;                  /* until the first timer, after the renewal */
     } outcome;
-    bool is_safe;
+    bool is_standard;
     bool is_renewed_only_at_once; /* later, it looks like a cleared or a late timer */
     void (*prepare)(void);        /* before the start */
     void (*act)(void);            /* after it; then five minutes pass */
@@ -160,30 +160,26 @@ static const struct situation {
      .outcome = {"", "", NO_TIMER}, .act = x_fail},
     {"incident outside", FORK(AROUND(LISTEN("")) PAUSING), "", MINUTES_20,
      .outcome = {"kept+", "renewed", 15}, .act = x_fail, .is_renewed_only_at_once = true},
-    {"cleared", AROUND(PAUSING LISTEN("")), HOURS_2, HOURS_2, .outcome = {"", "", NO_TIMER},
-     .act = incident_resolve},
-    {"cleared and changed", AROUND(PAUSING LISTEN("")), HOURS_2, MINUTES_20,
-     .outcome = {"kept+", "renewed", 15}, .act = incident_resolve, .is_renewed_only_at_once = true},
     {"restarted", AROUND(PAUSING LISTEN("")), HOURS_2, MINUTES_20,
-     .outcome = {"kept+", "renewed", 15}, .act = incident_resolve, .is_safe = true},
+     .outcome = {"kept+", "renewed", 15}, .act = incident_resolve},
     {"stopped at its own task",
      TASK("x", "run: { workflow: { namespace: test, name: failing, version: latest } }%s"), HOURS_2,
-     MINUTES_20, .outcome = {"", "", NO_TIMER}, .is_safe = true},
+     MINUTES_20, .outcome = {"", "", NO_TIMER}},
 
     /* No timeout may interrupt a compensation. */
     {"compensating", AROUND(SAGA("x") COMPENSATE), "", MINUTES_20, .outcome = {"", "", NO_TIMER},
      .act = x_complete},
     {"cancelled", AROUND(SAGA("x") LISTEN("")), "", MINUTES_20, .outcome = {"", "", NO_TIMER},
      .act = run_cancel},
-    {"failed", AROUND(WORK("x")), HOURS_2, MINUTES_20, .outcome = {"", "", NO_TIMER},
-     .act = x_fail},
+    {"failed", AROUND(WORK("x")), HOURS_2, MINUTES_20, .outcome = {"", "", NO_TIMER}, .act = x_fail,
+     .is_standard = true},
 };
 
 static void version_deploy(const struct situation *row, const char *version, const char *part)
 {
     const char *hole = strstr(row->tasks, "%s");
     driver_deploy(text(DRIVER_HEAD("w", "%s", "%s") "do: [ %.*s%s%s ]\n", version,
-                       row->is_safe ? ", metadata: { pawl: { defaults: safe } }" : "",
+                       row->is_standard ? ", metadata: { pawl: { defaults: standard } }" : "",
                        (int)(hole - row->tasks), row->tasks, part, hole + 2));
 }
 

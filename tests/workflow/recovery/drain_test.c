@@ -190,7 +190,8 @@ static void test_branches_continue_if_the_error_is_no_longer_caught(void **state
 static void test_another_branch_does_not_end_a_compensation(void **state)
 {
     (void)state;
-    steps_start(PLAIN DO(SAGA("a") SAGA("b") FORK(COMPENSATE TASK("c", "call: work, then: end"))));
+    steps_start(
+        PLAIN DO(SAGA("a") SAGA("b") FORK(COMPENSATE TASK("c", "call: work, then: end"))));
     step_complete("/a/");
     step_complete("/b/");
     step_fail("/b/", 503);
@@ -234,9 +235,9 @@ static void test_a_loser_does_not_compensate_the_winner(void **state)
 static void test_a_timeout_names_the_compensations_that_it_interrupts(void **state)
 {
     (void)state;
-    steps_start(PLAIN DO(SAGA("a") SAGA("b")
-                             GUARD(TASK("slow", "do: [ " COMPENSATE " ], timeout: { after: PT9S }"),
-                                   "") TASK("idle", "wait: PT1H")));
+    steps_start(SAFE DO(SAGA("a") SAGA("b")
+                            GUARD(TASK("slow", "call: pawl.compensate, timeout: { after: PT9S }"),
+                                  "") TASK("idle", "wait: PT1H")));
     step_complete("/a/");
     step_complete("/b/");
     driver_advance_ms(9000);
@@ -286,19 +287,6 @@ static void test_a_cancelled_run_takes_no_signal_with_start(void **state)
                                        .definition = BYTES_LITERAL("w")};
     assert_int_equal(driver_decide((struct command){.kind = CMD_PUBLISH, .publish = signal}),
                      PAWL_E_BUSY);
-}
-
-static void test_a_timeout_ends_the_wait_for_a_compensation(void **state)
-{
-    (void)state;
-    steps_start(PLAIN "timeout: { after: PT9S }\n" DO(SAGA("a") FORK(COMPENSATE WORK("b"))));
-    step_complete("/a/");
-    step_fail("/b/", 400);
-    driver_advance_ms(9000);
-    SHOWS("[.fault.status, .unknownOutcomes]", "[400,1]");
-    DISPATCHED("a -a b");
-    ACCEPTED(CONTROL_RETRY);
-    DISPATCHED("-a b");
 }
 
 static void test_a_race_that_was_won_does_not_time_out(void **state)
@@ -363,7 +351,6 @@ int main(void)
         CASE(test_a_timeout_waits_for_a_compensation_under_the_setting),
         CASE(test_an_operator_decides_about_a_function_that_is_half_done),
         CASE(test_a_cancelled_run_takes_no_signal_with_start),
-        CASE(test_a_timeout_ends_the_wait_for_a_compensation),
         CASE(test_a_race_that_was_won_does_not_time_out),
         CASE(test_terminate_names_what_the_cancel_would_have_compensated),
         CASE(test_large_compensations_of_many_lanes_fit_into_one_entry),

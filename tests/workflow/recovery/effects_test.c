@@ -156,7 +156,7 @@ static void test_a_catch_sees_the_doubt_about_a_repeatable_step(void **state)
 static void test_doubt_about_a_repeatable_step_stops_no_policy_of_a_parent(void **state)
 {
     (void)state;
-    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") DO(WORK("a")));
+    driver_deploy(STANDARD_HEAD("kid", "1.0.0") DO(WORK("a")));
     steps_start(PLAIN DO(GUARD(CHILD("k", "kid"), POLICY)));
 
     fails("/a/", EFFECT_UNKNOWN, 503);
@@ -166,7 +166,7 @@ static void test_doubt_about_a_repeatable_step_stops_no_policy_of_a_parent(void 
 static void test_no_parent_repeats_an_accepted_step(void **state)
 {
     (void)state;
-    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") DO(WORK("a")));
+    driver_deploy(STANDARD_HEAD("kid", "1.0.0") DO(WORK("a")));
     steps_start(PLAIN DO(GUARD(CHILD("k", "kid"), POLICY)));
     fails("/a/", EFFECT_DONE, 500);
     SHOWS(".fault.effect", "\"done\"");
@@ -347,6 +347,7 @@ static void test_a_failed_run_is_settled_step_by_step(void **state)
     (void)state;
     steps_start(PLAIN DO(FORK(ONCE("a") ONCE("b") ONCE("c")) WORK("d")));
     fails("/a/", EFFECT_UNKNOWN, 504);
+    driver_advance_ms(600000); /* the drain gives up the others */
     ACCEPTED(NOT_HAPPENED, .task = BYTES_LITERAL("c"));
     STATUS("faulted");
     ACCEPTED(HAPPENED, .task = BYTES_LITERAL("a"), RESULT);
@@ -371,7 +372,7 @@ static void test_a_failed_run_compensates_what_happened(void **state)
 static void test_a_finished_family_is_settled(void **state)
 {
     (void)state;
-    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") DO(FORK(WORK("a") WORK("b"))));
+    driver_deploy(STANDARD_HEAD("kid", "1.0.0") DO(FORK(WORK("a") WORK("b"))));
     steps_start(PLAIN DO(FORK(CHILD("k", "kid") WORK("x"))));
     ACCEPTED(CONTROL_TERMINATE);
     REPAIRS("settle:happened settle:not-happened");
@@ -495,7 +496,10 @@ static void test_settling_all_spares_a_step_between_attempts(void **state)
 static void test_a_step_without_a_stored_compensation_stays_listed(void **state)
 {
     (void)state;
-    steps_start(PLAIN DO(GUARD(SAGA("a"), "") TASK("rest", "wait: P1D")));
+    steps_start(
+        SAFE DO(GUARD(TASK("a", "call: work, metadata: { pawl: { atMostOnce: true, "
+                                "compensate: { call: undo }, compensateOn: [completed] } }"),
+                      "") TASK("rest", "wait: P1D")));
     fails("/a/", EFFECT_UNKNOWN, 504);
     ACCEPTED(HAPPENED);
     assert_string_equal(warning(), "not-compensated");
@@ -510,9 +514,8 @@ static void test_no_ancestor_repeats_a_step_whose_error_was_replaced(void **stat
 {
     static const enum step_effect effects[] = {EFFECT_NONE, EFFECT_UNKNOWN, EFFECT_DONE};
     const enum step_effect effect = effects[steps_position(state)];
-    driver_deploy(DRIVER_HEAD("leaf", "1.0.0", "") DO(GUARD(ONCE("a"), "do: [ " RAISE " ]")));
-    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "")
-                      DO(GUARD(CHILD("l", "leaf"), "do: [ " RAISE " ]")));
+    driver_deploy(STANDARD_HEAD("leaf", "1.0.0") DO(GUARD(ONCE("a"), "do: [ " RAISE " ]")));
+    driver_deploy(STANDARD_HEAD("kid", "1.0.0") DO(GUARD(CHILD("l", "leaf"), "do: [ " RAISE " ]")));
     steps_start(PLAIN DO(GUARD(CHILD("k", "kid"), POLICY)));
     fails("/a/", effect, 500);
     DISPATCHED(effect == EFFECT_NONE ? "a a" : "a");
@@ -526,7 +529,7 @@ static void test_no_policy_repeats_a_child_whose_error_the_parent_replaced(void 
 {
     static const enum step_effect effects[] = {EFFECT_NONE, EFFECT_UNKNOWN, EFFECT_DONE};
     const enum step_effect effect = effects[steps_position(state)];
-    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") DO(ONCE("a")));
+    driver_deploy(STANDARD_HEAD("kid", "1.0.0") DO(ONCE("a")));
     steps_start(AFTER_RETRIES(GUARD(CHILD("k", "kid"), "do: [ " RAISE " ]")));
     fails("/a/", effect, 500);
     DISPATCHED(effect == EFFECT_NONE ? "a a" : "a z");
@@ -538,8 +541,8 @@ static void test_no_policy_repeats_a_descendant_that_handled_its_error(void **st
 {
     static const enum step_effect effects[] = {EFFECT_NONE, EFFECT_UNKNOWN, EFFECT_DONE};
     const enum step_effect effect = effects[steps_position(state)];
-    driver_deploy(DRIVER_HEAD("leaf", "1.0.0", "") DO(GUARD(ONCE("a"), "")));
-    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") DO(CHILD("l", "leaf")));
+    driver_deploy(STANDARD_HEAD("leaf", "1.0.0") DO(GUARD(ONCE("a"), "")));
+    driver_deploy(STANDARD_HEAD("kid", "1.0.0") DO(CHILD("l", "leaf")));
     steps_start(AFTER_RETRIES(CHILD("k", "kid") RAISE));
     fails("/a/", effect, 500);
     DISPATCHED(effect == EFFECT_NONE ? "a a" : "a z");
@@ -550,7 +553,7 @@ static void test_no_policy_repeats_a_descendant_that_handled_its_error(void **st
 static void test_no_policy_repeats_a_tolerated_child(void **state)
 {
     (void)state;
-    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") DO(WORK("a")));
+    driver_deploy(STANDARD_HEAD("kid", "1.0.0") DO(WORK("a")));
     steps_start(AFTER_RETRIES(TASK("each", "for: { in: '[1]' }, metadata: { pawl: { tolerate: 1, "
                                            "collect: . } }, do: [ " CHILD("k", "kid") " ]") RAISE));
     fails("/a/", EFFECT_DONE, 500);
@@ -564,7 +567,7 @@ static void test_no_policy_repeats_a_child_that_another_branch_has_ended(void **
                                          SAFE_HEAD("leaf", "1.0.0") DO(WORK("a"))};
     const int position = steps_position(state);
     driver_deploy(leaves[position]);
-    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") DO(CHILD("l", "leaf")));
+    driver_deploy(STANDARD_HEAD("kid", "1.0.0") DO(CHILD("l", "leaf")));
     steps_start(AFTER_RETRIES(FORK(CHILD("k", "kid") WORK("x"))));
     DISPATCHED("x a");
     if (position == 2)
@@ -579,7 +582,7 @@ static void test_no_policy_repeats_a_child_that_another_branch_has_ended(void **
 static void test_a_paused_try_replaces_a_cancelled_child_only_on_request(void **state)
 {
     (void)state;
-    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") DO(WORK("a") TASK("rest", "wait: P1D")));
+    driver_deploy(STANDARD_HEAD("kid", "1.0.0") DO(WORK("a") TASK("rest", "wait: P1D")));
     steps_start(PLAIN DO(PAUSING(CHILD("k", "kid")) WORK("b")));
     step_complete("/a/");
     ACCEPTED(CONTROL_CANCEL, .run = step_find("/a/")->handout.run);

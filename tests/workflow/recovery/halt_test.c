@@ -278,7 +278,7 @@ static void test_a_misspelled_setting_is_rejected(void **state)
     (void)state;
     driver_assert_rejected(DRIVER_HEAD("w", "1.0.0", ", metadata: { pawl: { defaults: save } }")
                                DO(WORK("a")),
-                           "can only be 'safe'");
+                           "must be 'standard'");
 }
 
 static void test_a_retry_restarts_the_policy_around_the_step(void **state)

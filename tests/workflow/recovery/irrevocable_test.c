@@ -687,7 +687,6 @@ static void test_unclear_combinations_are_rejected(void **state)
                            "jumps back");
     driver_assert_rejected(SAFE DO(FORK(SHIP DELIVER(""))), "parallel branch");
     driver_assert_rejected(SAFE DO(GUARD(DELIVER(""), "retry: {}")), "child");
-    driver_assert_rejected(PLAIN DO(DELIVER("")), "needs 'defaults: safe'");
     driver_assert_rejected(SAFE DO(TASK("a", "call: work, metadata: { pawl: { commit: all } }")),
                            "true, false or 'workflow'");
     driver_assert_rejected(

@@ -7,7 +7,7 @@
 #include "workflow/rows/find.h"
 #include "workflow/run/repair/link.h"
 
-#define DEFINITION(name, tasks) DRIVER_HEAD(name, "1.0.0", "") DO(tasks)
+#define DEFINITION(name, tasks) STANDARD_HEAD(name, "1.0.0") DO(tasks)
 #define CAUGHT(tasks)           GUARD(tasks, "")
 #define REST                    TASK("rest", "wait: P1D")
 #define KEEP                    TASK("keep", "call: pawl.commit")
@@ -104,7 +104,8 @@ static const struct family {
      .middle = DEFINITION("middle", CAUGHT(KID))},
     {"replaced parent", LINK_COMPENSABLE, .top = PLAIN DO(KID), .after = parent_replace},
     {"quarantined parent", LINK_REPORTING, .top = PLAIN DO(KID), .before = parent_quarantine},
-    {"nothing to compensate", LINK_RELEASED, .top = PLAIN DO(CAUGHT(KID) REST), .is_plain = true},
+    {"nothing to compensate", LINK_RELEASED, .top = PLAIN DO(CAUGHT(KID) REST),
+     .is_plain = true},
     {"committed", LINK_RELEASED, .top = PLAIN DO(CAUGHT(KID) KEEP REST)},
     {"committed by the grandparent", LINK_RELEASED, .top = PLAIN DO(CAUGHT(MIDDLE) KEEP REST),
      .middle = DEFINITION("middle", KID)},

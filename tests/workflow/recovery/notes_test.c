@@ -112,6 +112,7 @@ static void test_the_loser_of_a_race(void **state)
                              RACE(TASK("a", "%s") WORK("b"))),
                          rows[i][0]));
         step_complete("/b/");
+        driver_advance_ms(600000); /* a drain waits that long for a step with a compensation */
 
         /* The metric of the alert PawlUnknownOutcomes counts this detail. */
         assert_string_equal(driver_history("w", ".events[-1].detail"),
@@ -225,7 +226,7 @@ static void test_late_reports(void **state)
         {PAY(REFUND, POLICY ", "), ".s..bu", "unsettled"},
         {PAY(REFUND, POLICY ", "), ".n..bu", "unsettled"},
         {PAY(REFUND, POLICY ", "), "...Sbu", "unsettled"},
-        {PAY("compensate: { call: undo }", ""), ".sb", "unsettled"},
+        {PAY("compensate: { call: undo }, compensateOn: [completed]", ""), ".sb", "unsettled"},
         {SAFE DO(TASK("a", HTTP("get") OPTIONS("commit: true"))), "ts", "unsettled"},
         {PLAIN DO(WORK("a")), "cs", "undeclared"},
         {PLAIN DO(WORK("a")), "cf", "undeclared"},
@@ -431,7 +432,7 @@ static void test_a_release_leaves_every_possible_write(void **state)
     /* Version 14 has started six branches: the GET `a`, the POST `b`, the compensated GET `c`, the
      * at-most-once GET `d`, the computed method `e`, and the step `f`. */
     steps_resume("fork-without-notes");
-    ACCEPTED(CONTROL_CANCEL);
+    ACCEPTED(CONTROL_TERMINATE);
 
     ACCEPTED(RELEASE);
     SHOWS("[.unknownSteps[].task[-1:]] | sort | add", "\"bcdef\"");

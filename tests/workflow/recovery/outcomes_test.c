@@ -2,7 +2,7 @@
 #include "tests/workflow/recovery/steps.h"
 #include "workflow/run/storage/unknown.h"
 
-#define KID(tasks) DRIVER_HEAD("kid", "1.0.0", "") DO(tasks)
+#define KID(tasks) STANDARD_HEAD("kid", "1.0.0") DO(tasks)
 #define IDLE       TASK("idle", "wait: PT1H")
 #define BESIDE_KID PLAIN DO(FORK(CHILD("k", "kid") WORK("x")))
 
@@ -26,8 +26,8 @@ static void test_a_cancel_names_the_steps_of_all_descendants(void **state)
     (void)state;
     driver_deploy(KID(TASK(
         "each",
-        "for: { in: '[1, 2]' }, metadata: { pawl: { concurrency: 2 } }, do: [ " SAGA("a") " ]")));
-    driver_deploy(DRIVER_HEAD("middle", "1.0.0", "") DO(CHILD("k", "kid")));
+        "for: { in: '[1, 2]' }, metadata: { pawl: { concurrency: 2 } }, do: [ " WORK("a") " ]")));
+    driver_deploy(STANDARD_HEAD("middle", "1.0.0") DO(CHILD("k", "kid")));
     steps_start(PLAIN DO(CHILD("m", "middle")));
     ACCEPTED(CONTROL_CANCEL);
     STATUS("cancelled");
@@ -109,8 +109,8 @@ static void test_a_skip_stops_at_the_other_children(void **state)
 static void test_the_check_reaches_the_children_of_a_failed_child(void **state)
 {
     (void)state;
-    driver_deploy(KID(SAGA("a")));
-    driver_deploy(DRIVER_HEAD("middle", "1.0.0", "") DO(FORK(CHILD("k", "kid") WORK("x"))));
+    driver_deploy(KID(WORK("a")));
+    driver_deploy(STANDARD_HEAD("middle", "1.0.0") DO(FORK(CHILD("k", "kid") WORK("x"))));
     steps_start(PLAIN DO(CHILD("m", "middle")));
     step_fail("/x/", 400);
     DISPATCHED("x a");
@@ -122,7 +122,7 @@ static void test_the_check_reaches_the_children_of_a_failed_child(void **state)
 static void test_the_work_of_a_grandchild_counts(void **state)
 {
     (void)state;
-    driver_deploy(DRIVER_HEAD("leaf", "1.0.0", "") DO(WORK("a") IDLE));
+    driver_deploy(STANDARD_HEAD("leaf", "1.0.0") DO(WORK("a") IDLE));
     driver_deploy(KID(CHILD("l", "leaf")));
     steps_start(BESIDE_KID);
     step_complete("/a/");

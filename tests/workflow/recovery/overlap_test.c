@@ -1,7 +1,7 @@
 /* Failures, compensations and repairs that overlap, reduced from seeds of the repair test. */
 #include "tests/workflow/recovery/steps.h"
 
-#define KID(tasks) DRIVER_HEAD("kid", "1.0.0", "") DO(tasks)
+#define KID(tasks) STANDARD_HEAD("kid", "1.0.0") DO(tasks)
 #define EAGER(name)                                                                                \
     TASK(name, "call: work, metadata: { pawl: { compensate: { call: undo }, "                      \
                "compensateOn: [completed, unknown] } }")
@@ -18,6 +18,7 @@ static void test_a_revoked_attempt_is_named_after_a_rejected_one(void **state)
     step_fail_to_communicate("/a/", 429);
     ACCEPTED(CONTROL_RETRY);
     ACCEPTED(CONTROL_CANCEL);
+    ACCEPTED(CONTROL_SKIP); /* the cancel waits for the step */
     SHOWS(".unknownOutcomes", "1");
 }
 
@@ -109,7 +110,7 @@ static void test_a_step_that_was_never_sent_is_not_in_doubt(void **state)
 {
     (void)state;
     steps_start(PLAIN DO(FORK(TASK("a", "call: work, metadata: { pawl: { atMostOnce: true } }")
-                                  BLOCK("other", RAISE WORK("b")))));
+                                     BLOCK("other", RAISE WORK("b")))));
     DISPATCHED("");
     ACCEPTED(CONTROL_MOVE, .task = BYTES_LITERAL("b"), .input = value_empty_map);
     DISPATCHED("a b");
@@ -144,7 +145,8 @@ static void test_forks_replay_a_child_that_was_abandoned_as_it_started(void **st
 {
     (void)state;
     driver_deploy(KID(TASK("idle", "wait: PT1H")));
-    steps_start(PLAIN DO(GUARD(FORK(CHILD("k", "kid") RAISE), "do: [ " COMPENSATE " ]") WORK("c")));
+    steps_start(
+        PLAIN DO(GUARD(FORK(CHILD("k", "kid") RAISE), "do: [ " COMPENSATE " ]") WORK("c")));
     for (int i = 0; i < 2; i++) {
         DISPATCHED("c");
         step_complete("/c/");
@@ -163,7 +165,8 @@ static enum pawl_error child_control(struct id128 child, struct msg_control cont
 static void test_forks_replay_a_child_that_was_abandoned_as_it_was_retried(void **state)
 {
     driver_deploy(KID(SAGA("a") WORK("b")));
-    steps_start(PLAIN DO(RACE(BLOCK("other", SAGA("x") COMPENSATE) CHILD("k", "kid")) WORK("c")));
+    steps_start(
+        PLAIN DO(RACE(BLOCK("other", SAGA("x") COMPENSATE) CHILD("k", "kid")) WORK("c")));
     step_complete("/x/");
     step_complete("/a/");
     step_fail("/b/", 400);
@@ -190,7 +193,9 @@ static void test_a_child_cannot_continue_after_it_has_answered_its_compensation(
 {
     (void)state;
     driver_deploy(KID(TASK("a", "call: work, metadata: { pawl: { atMostOnce: true } }") SAGA("b")));
-    steps_start(PLAIN DO(TIMED_SAGA(FORK(CHILD("k", "kid") WORK("x")))));
+    steps_start(PLAIN DO(
+        GUARD(FORK(CHILD("k", "kid") WORK("x")),
+              "do: [ " TASK("back", "call: pawl.compensate, timeout: { after: PT5S }") " ]")));
     const struct id128 child = step_find("/a/")->handout.run;
     quarantine(child);
     step_fail("/x/", 400);
@@ -213,7 +218,7 @@ static void test_a_cancel_reaches_a_continued_child_until_the_parent_commits(voi
     const bool commits = steps_position(state) == 1;
     driver_deploy(KID(SAGA("a") WORK("b")));
     steps_start(PLAIN DO(GUARD(CHILD("k", "kid"), "") WORK("c") TASK("keep", "call: pawl.commit")
-                             TASK("rest", "wait: P1D")));
+                                TASK("rest", "wait: P1D")));
     step_complete("/a/");
     step_fail("/b/", 400);
     const struct id128 child = step_find("/b/")->handout.run;
@@ -297,7 +302,7 @@ static void test_a_resume_asks_again_about_the_next_child(void **state)
 /* `w` runs `kid`, whose own child fails after its commit. */
 static struct id128 fail_the_grandchild_of_a_paused_run(void)
 {
-    driver_deploy(DRIVER_HEAD("leaf", "1.0.0", "")
+    driver_deploy(STANDARD_HEAD("leaf", "1.0.0")
                       DO(SAGA("a") TASK("keep", "call: pawl.commit") WORK("b")));
     driver_deploy(KID(WORK("x") CHILD("l", "leaf") WORK("y")));
     steps_start(SAFE DO(CHILD("k", "kid")));

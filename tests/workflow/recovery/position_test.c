@@ -122,8 +122,8 @@ static void test_an_interrupted_compensation_names_only_its_scope(void **state)
 {
     const char *orders[3][3] = {
         {"/x/", "/a/", "/b/"}, {"/a/", "/x/", "/b/"}, {"/a/", "/b/", "/x/"}};
-    steps_start(
-        PLAIN DO(FORK(SAGA("x") GUARD(SAGA("a") SAGA("b") WORK("c"), "do: [ " COMPENSATE " ]"))));
+    steps_start(PLAIN DO(
+        FORK(SAGA("x") GUARD(SAGA("a") SAGA("b") WORK("c"), "do: [ " COMPENSATE " ]"))));
     for (int i = 0; i < 3; i++)
         step_complete(orders[steps_position(state)][i]);
     step_fail("/c/", 400);
@@ -237,19 +237,6 @@ static void test_a_timeout_at_any_depth_replaces_the_limit_of_a_drain(void **sta
     driver_advance_ms(3599999);
     UNKNOWN("");
     driver_advance_ms(1);
-    UNKNOWN("a");
-}
-
-static void test_a_timeout_ends_the_wait_for_the_compensation_of_any_branch(void **state)
-{
-    steps_start_among(state, PLAIN TIMEOUT "\n" DO(SAGA("a") THREE), COMPENSATE, WORK("x"),
-                      IDLE("y"));
-    step_complete("/a/");
-    step_fail("/x/", 400);
-    STATUS("running");
-
-    driver_advance_ms(9000);
-    STATUS("faulted");
     UNKNOWN("a");
 }
 
@@ -628,8 +615,9 @@ static void test_a_cancelled_child_is_replaced_only_if_no_work_remains(void **st
 
 static void test_the_work_of_a_half_done_function_remains(void **state)
 {
-    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "") USE(FUNCTION("f", WORK("a") IDLE("rest")))
-                      DO(CALL("pay", "f")));
+    driver_deploy(STANDARD_HEAD("kid", "1.0.0") USE(FUNCTION("f", WORK("a") IDLE("rest")))
+                      DO(TASK("pay", "call: f, metadata: { pawl: { compensate: { call: undo }, "
+                                     "compensateOn: [completed] } }")));
     steps_start_among(state, PLAIN DO(THREE), CHILD("k", "kid"), WORK("x"), IDLE("y"));
     step_complete("/a/");
     step_fail("/x/", 400);
@@ -640,7 +628,7 @@ static void test_the_work_of_a_half_done_function_remains(void **state)
 static void test_the_work_of_a_skipped_compensation_remains(void **state)
 {
     (void)state;
-    driver_deploy(DRIVER_HEAD("kid", "1.0.0", "")
+    driver_deploy(STANDARD_HEAD("kid", "1.0.0")
                       DO(TASK("a", "call: work, " UNDO_WITH("$output.n - 1")) IDLE("rest")));
     steps_start(PLAIN DO(FORK(CHILD("k", "kid") WORK("x"))));
     step_complete("/a/");
@@ -817,7 +805,6 @@ int main(void)
         AT_EACH_POSITION(test_a_function_with_branches_completes_during_a_drain),
         AT_EACH_POSITION(test_a_frozen_winner_does_not_revoke_an_awaited_step),
         AT_EACH_POSITION(test_a_timeout_at_any_depth_replaces_the_limit_of_a_drain),
-        AT_EACH_POSITION(test_a_timeout_ends_the_wait_for_the_compensation_of_any_branch),
         AT_EACH_POSITION(test_the_timeout_of_another_branch_does_not_end_that_wait),
         AT_EACH_POSITION(test_an_incident_returns_after_a_drain_that_ends_nothing),
         AT_EACH_POSITION(test_a_thawed_branch_receives_what_came_during_the_drain),

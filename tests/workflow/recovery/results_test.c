@@ -241,10 +241,8 @@ static void test_late_reports_complete_only_their_own_steps(void **state)
     steps_start(has_failed ? PLAIN DO(FORK(ONCE("a") ONCE("b") ONCE("c")) WORK("d") WORK("e"))
                            : SAFE DO(FORK(ONCE("a") ONCE("b") ONCE("c")) WORK("d") WORK("e")));
     step_lose("/a/");
-    if (!has_failed) {
-        step_lose("/b/");
-        step_lose("/c/");
-    }
+    step_lose("/b/");
+    step_lose("/c/");
     REJECTED_AS(NOTHING_TO_SETTLE, REPORTED, .settles_all = true);
 
     reports_late("/a/", "\x01");

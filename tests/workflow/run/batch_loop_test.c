@@ -14,7 +14,8 @@
 #include "tests/workflow/support/inspect.h"
 
 #define HEAD(name, version)                                                                        \
-    "document: { dsl: '1.0.3', namespace: test, name: " name ", version: '" version "' }\n"
+    "document: { dsl: '1.0.3', namespace: test, name: " name ", version: '" version "', "          \
+    "metadata: { pawl: { defaults: standard } } }\n"
 #define STEP "call: work, with: { item: '${ $item }' }"
 #define CHARGE                                                                                     \
     "{ " STEP ", metadata: { pawl: { compensate: { call: undo, with: { item: '${ $item }' } } } "  \

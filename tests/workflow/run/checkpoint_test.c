@@ -36,7 +36,8 @@ static void deploy(const char *version, const char *before, const char *task)
 {
     char source[1024];
     snprintf(source, sizeof source,
-             "document: { dsl: '1.0.3', namespace: test, name: d, version: '%s' }\n"
+             "document: { dsl: '1.0.3', namespace: test, name: d, version: '%s',\n"
+             "  metadata: { pawl: { defaults: standard } } }\n"
              "do: [ %s{ first: { %s } }, { rest: { wait: P1D } } ]\n",
              version, before, task);
     decide((struct command){.kind = CMD_DEPLOY, .deploy = {.source = bytes_string(source)}});

@@ -6,7 +6,7 @@
  *
  * With --options definitions have more of pawl's additions (see author.h).
  * With --signals they also reply, and clients send signals with start or wait for a reply.
- * With --safe most definitions have `defaults: safe`.
+ * With --safe most definitions are safe, and otherwise all are standard.
  * With --irrevocable too, their committing steps have `commit: workflow`.
  * With --migrating runs come to other versions all the time, whatever they are doing.
  * With a mutant the test succeeds when some seed finds it. */

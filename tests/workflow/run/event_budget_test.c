@@ -13,8 +13,10 @@
 #include "tests/workflow/support/world.h"
 #include "workflow/rows/quota.h"
 
-#define HEAD(name) "document: { dsl: '1.0.3', namespace: test, name: " name ", version: '1.0.0' }\n"
-#define SECOND_US  ((uint64_t)1000000)
+#define HEAD(name)                                                                                 \
+    "document: { dsl: '1.0.3', namespace: test, name: " name ", version: '1.0.0', "                \
+    "metadata: { pawl: { defaults: standard } } }\n"
+#define SECOND_US ((uint64_t)1000000)
 
 enum { LOAD_ROWS = 512 }; /* what a node loads of a range that is not in its cache */
 

@@ -15,8 +15,8 @@
 #define HEAD(name) "document: { dsl: '1.0.3', namespace: test, name: " name ", version: '1.0.0' }\n"
 #define SLOW(count)                                                                                \
     HEAD("slow")                                                                                   \
-    "do: [ { all: { listen: { to: { any: [ { with: { type: news } } ], until: length == " #count   \
-    " } }, foreach: { do: [ { nap: { wait: PT10M } } ] } } } ]"
+    "do: [ { all: { listen: { to: { any: [ { with: { type: news }, correlate: {} } ], until: "     \
+    "length == " #count " } }, foreach: { do: [ { nap: { wait: PT10M } } ] } } } ]"
 #define ONE(name, filter) HEAD(name) "do: [ { one: { listen: { to: { one: " filter " } } } } ]"
 
 #define MINUTE_US ((uint64_t)60 * 1000000)
@@ -131,8 +131,8 @@ static void test_event_that_stays_for_one_has_gone_for_who_comes_later(void **st
 {
     (void)state;
     deploy(SLOW(30));
-    deploy(ONE("any", "{ with: { type: news } }"));
-    deploy(ONE("last", "{ with: { type: news, data: '${ .n == 29 }' } }"));
+    deploy(ONE("any", "{ with: { type: news }, correlate: {} }"));
+    deploy(ONE("last", "{ with: { type: news, data: '${ .n == 29 }' }, correlate: {} }"));
     start("slow", "w");
     for (uint64_t n = 0; n < 30; n++)
         publish(n, 0);
@@ -153,7 +153,7 @@ static void test_slow_task_is_found_among_many_that_are_not(void **state)
     (void)state;
     world.misses_rows = false;
     deploy(SLOW(20));
-    deploy(ONE("deaf", "{ with: { type: news, data: '${ .n == $workflow.id }' } }"));
+    deploy(ONE("deaf", "{ with: { type: news, data: '${ .n == $workflow.id }' }, correlate: {} }"));
     for (int i = 0; i < 150; i++) {
         char id[16];
         (void)snprintf(id, sizeof id, "d%d", i);
@@ -220,7 +220,7 @@ static void test_event_stays_that_has_yet_to_answer_who_came_in_time(void **stat
 {
     (void)state;
     world.misses_rows = false;
-    deploy(ONE("last", "{ with: { type: news, data: '${ .n == 299 }' } }"));
+    deploy(ONE("last", "{ with: { type: news, data: '${ .n == 299 }' }, correlate: {} }"));
     for (uint64_t n = 0; n < 300; n++)
         publish(n, 0);
     (void)pass(0);
@@ -238,13 +238,18 @@ static void test_largest_event_is_picked_by_a_heavy_filter(void **state)
     (void)state;
     deploy(ONE("key",
                "{ with: { type: news }, correlate: { n: { from: .data.n, expect: '${ 7 }' } } }"));
-    deploy(ONE("sum", "{ with: { type: news, data: '${ .lines | map(. + 1) | add > 9 }' } }"));
-    deploy(ONE("late", "{ with: { type: news, data: '${ .lines | map(. + 2) | add > 9 }' } }"));
+    deploy(
+        ONE("sum",
+            "{ with: { type: news, data: '${ .lines | map(. + 1) | add > 9 }' }, correlate: {} }"));
+    deploy(
+        ONE("late",
+            "{ with: { type: news, data: '${ .lines | map(. + 2) | add > 9 }' }, correlate: {} }"));
     deploy(
         HEAD("begun") "schedule: { on: { one: { with: { type: news, data: '${ .lines | map(-.) | "
-                      "add < 0 }' } } } }\ndo: [ { tell: { emit: { event: { with: { type: begun } "
+                      "add < 0 }' }, correlate: {} } } }\ndo: [ { tell: { emit: { event: { with: { "
+                      "type: begun } "
                       "} } } } ]");
-    deploy(ONE("witness", "{ with: { type: begun } }"));
+    deploy(ONE("witness", "{ with: { type: begun }, correlate: {} }"));
     start("key", "key");
     start("sum", "sum");
     start("witness", "witness");

@@ -70,9 +70,9 @@ static void listen_write(struct buffer *out, int first, int count, bool asks)
     say(out, "{ ear: { listen: { to: { any: [");
     for (int i = first; i < first + count; i++)
         if (asks)
-            say(out, " { with: { type: told, subject: s%d } },", i);
+            say(out, " { with: { type: told, subject: s%d }, correlate: {} },", i);
         else
-            say(out, " { with: { type: t%d } },", i);
+            say(out, " { with: { type: t%d }, correlate: {} },", i);
     say(out, " ] } } } }");
 }
 
@@ -200,7 +200,7 @@ static void test_run_listens_with_no_more_filters_than_it_may(void **state)
         say(&text, " ] } } } ]");
         assert_int_equal(deploy(world, &text)->rejection, PAWL_OK);
         assert_int_equal(start(world, names[more])->rejection, PAWL_OK);
-        assert_int_equal(status_of(world, names[more]), more == 0 ? RUN_RUNNING : RUN_FAULTED);
+        assert_int_equal(status_of(world, names[more]), more == 0 ? RUN_RUNNING : RUN_PAUSED);
     }
 }
 
@@ -216,7 +216,7 @@ static void test_listeners_ask_no_more_of_a_type_than_they_may(void **state)
         say(&text, " ]");
         assert_int_equal(deploy(world, &text)->rejection, PAWL_OK);
         assert_int_equal(start(world, name)->rejection, PAWL_OK);
-        assert_int_equal(status_of(world, name), asked < QUESTIONS_MAX ? RUN_RUNNING : RUN_FAULTED);
+        assert_int_equal(status_of(world, name), asked < QUESTIONS_MAX ? RUN_RUNNING : RUN_PAUSED);
     }
 }
 

@@ -13,7 +13,9 @@
 #include "proto/value/value.h"
 #include "tests/workflow/support/world.h"
 
-#define HEAD "document: { dsl: '1.0.3', namespace: test, name: one, version: '1.0.0' }\ndo: "
+#define HEAD                                                                                       \
+    "document: { dsl: '1.0.3', namespace: test, name: one, version: '1.0.0', "                     \
+    "metadata: { pawl: { defaults: standard } } }\ndo: "
 
 static const struct greed {
     const char *name;

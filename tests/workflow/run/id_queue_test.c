@@ -12,7 +12,8 @@
 #include "workflow/rows/find.h"
 
 #define DEPOSIT(version)                                                                           \
-    "document: { dsl: '1.0.3', namespace: test, name: deposit, version: '" version "' }\n"         \
+    "document: { dsl: '1.0.3', namespace: test, name: deposit, version: '" version "', "           \
+    "metadata: { pawl: { defaults: standard } } }\n"                                               \
     "timeout: { after: PT10S }\n"                                                                  \
     "do: [ { add: { call: add } } ]\n"
 

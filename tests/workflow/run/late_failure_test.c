@@ -51,7 +51,8 @@ static const char loops_and_forks[] =
     "  raced: { fork: { compete: true, branches: [ " SPOILT ", { c: { wait: PT1H } } ] } },\n";
 
 enum attempt { COMPLETES, IS_UNDELIVERABLE, FAILS, IS_LOST, IS_HANDED_OVER, IS_RETURNED };
-enum fate { KEPT, REFUNDED, INCIDENT };
+/* INCIDENT: the refund lacks its arguments. ASKED: an operator decides whether it runs. */
+enum fate { KEPT, REFUNDED, INCIDENT, ASKED };
 
 struct example {
     const char *task;
@@ -152,8 +153,8 @@ static void check(const struct example *example)
     char source[4096];
     world_prepare();
     snprintf(source, sizeof source,
-             "document: { dsl: '1.0.3', namespace: test, name: d, version: '1.0.0' }\n" FUNCTIONS
-             "do:\n"
+             "document: { dsl: '1.0.3', namespace: test, name: d, version: '1.0.0',\n"
+             "  metadata: { pawl: { defaults: standard } } }\n" FUNCTIONS "do:\n"
              "- order: { try: [ { pay: { %s } } ], catch: { as: error } }\n"
              "- undo: { call: pawl.compensate }\n"
              "- last: { call: ship, metadata: { pawl: { harmless: true } } }\n",
@@ -164,10 +165,10 @@ static void check(const struct example *example)
     decide((struct command){.kind = CMD_START, .start = start});
     work(example);
 
-    if (header().status != (example->fate == INCIDENT ? RUN_PAUSED : RUN_COMPLETED) ||
+    if (header().status != (example->fate >= INCIDENT ? RUN_PAUSED : RUN_COMPLETED) ||
         refund_count != (example->fate == REFUNDED))
         fail_msg("%s: status %d, %zu refunds", example->task, header().status, refund_count);
-    if (example->fate != INCIDENT)
+    if (example->fate < INCIDENT)
         fork_check(example);
     world_done(&world);
 }
@@ -189,7 +190,7 @@ static void check_all(const char *group, const struct example *examples, size_t 
 {
     for (size_t i = 0; i < count; i++) {
         check(&examples[i]);
-        if (examples[i].fate != KEPT)
+        if (examples[i].fate == REFUNDED || examples[i].fate == INCIDENT)
             old_history_check(&examples[i], group, i);
     }
 }
@@ -201,7 +202,7 @@ static void test_undeliverable_result(void **state)
         {"call: charge, " BY_INPUT, REFUNDED, {IS_UNDELIVERABLE}},
         {"call: charge, " BY_OUTPUT, INCIDENT, {IS_UNDELIVERABLE}},
         {"call: charge, " ALSO_UNKNOWN, REFUNDED, {IS_UNDELIVERABLE}},
-        {"call: charge, " BY_INPUT, KEPT, {FAILS}},
+        {"call: charge, " BY_INPUT, ASKED, {FAILS}},
         {"call: charge", KEPT, {IS_UNDELIVERABLE}},
         {"try: [ { a: { call: charge, " BY_INPUT " } } ], catch: { retry: { delay: PT1S, "
          "limit: { attempt: { count: 1 } } } }",
@@ -220,9 +221,9 @@ static void test_function_whose_result_fails(void **state)
         {"call: checked, " BY_INPUT, REFUNDED, {COMPLETES}},
         {"call: nested, " BY_INPUT, REFUNDED, {COMPLETES}},
         {"call: plain, " BY_INPUT, REFUNDED, {IS_UNDELIVERABLE}},
-        {"call: plain, " BY_INPUT, KEPT, {FAILS}},
+        {"call: plain, " BY_INPUT, ASKED, {FAILS}},
         {"call: listed, " BY_INPUT, REFUNDED, {IS_UNDELIVERABLE}},
-        {"call: listed, " BY_INPUT, KEPT, {FAILS}},
+        {"call: listed, " BY_INPUT, ASKED, {FAILS}},
         {"call: last, " BY_INPUT, REFUNDED, {COMPLETES}},
         {"call: looped, " BY_INPUT, KEPT, {COMPLETES}},
         {"call: partial, " BY_INPUT, KEPT, {COMPLETES}},
@@ -240,7 +241,7 @@ static void test_function_whose_last_iteration_or_branch_fails(void **state)
         {"call: deep, " BY_INPUT, REFUNDED, {COMPLETES, COMPLETES}},
         {"call: again, " BY_INPUT, KEPT, {COMPLETES, COMPLETES}},
         {"call: each, " BY_INPUT, REFUNDED, {COMPLETES, IS_UNDELIVERABLE}},
-        {"call: each, " BY_INPUT, KEPT, {COMPLETES, FAILS}},
+        {"call: each, " BY_INPUT, ASKED, {COMPLETES, FAILS}},
         {"call: lanes, " BY_INPUT, REFUNDED, {COMPLETES, COMPLETES}},
         {"call: lane, " BY_INPUT, KEPT, {COMPLETES}},
         {"call: summed, " BY_INPUT, REFUNDED, {COMPLETES, COMPLETES}},
@@ -268,7 +269,7 @@ static void test_failure_after_an_interrupted_attempt(void **state)
         {"call: charge, " ALSO_UNKNOWN, REFUNDED, {IS_HANDED_OVER, FAILS}},
         {"call: charge, " ALSO_UNKNOWN, KEPT, {IS_RETURNED, FAILS}},
         {"call: charge, " ALSO_UNKNOWN, KEPT, {FAILS}},
-        {"call: charge, " BY_INPUT, KEPT, {IS_LOST, FAILS}},
+        {"call: charge, " BY_INPUT, ASKED, {IS_LOST, FAILS}},
     };
     check_all("attempt", examples, sizeof examples / sizeof examples[0]);
 }

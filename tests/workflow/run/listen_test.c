@@ -17,8 +17,10 @@
 
 #define HEAD(version)                                                                              \
     "document: { dsl: '1.0.3', namespace: test, name: d, version: '" version "' }\n"
-#define UNTIL_CLOSED "any: [ { with: { type: e } } ], until: { one: { with: { type: closed } } }"
-#define COUNT        "{ count: { set: '${ . }', export: { as: '{ n: ($index + 1) }' } } }"
+#define UNTIL_CLOSED                                                                               \
+    "any: [ { with: { type: e }, correlate: {} } ], "                                              \
+    "until: { one: { with: { type: closed }, correlate: {} } }"
+#define COUNT "{ count: { set: '${ . }', export: { as: '{ n: ($index + 1) }' } } }"
 #define SERVE(more)                                                                                \
     "{ serve: { listen: { to: { " UNTIL_CLOSED " } }, foreach: { do: [ " COUNT " ] }" more " } }"
 #define TOTAL      "{ total: { set: '${ $context.n }' } }"
@@ -26,9 +28,9 @@
 #define STEP       "{ step: { call: work, with: { a: 1 } } }"
 #define SINCE(how) ", metadata: { pawl: { since: " how " } }"
 #define HEAR(name, more)                                                                           \
-    "{ " name ": { listen: { to: { one: { with: { type: e } } } },"                                \
+    "{ " name ": { listen: { to: { one: { with: { type: e }, correlate: {} } } },"                 \
     " export: { as: '{ heard: ($context.heard + [.[0].n]) }' }" more " } }"
-#define GATE  "{ gate: { listen: { to: { one: { with: { type: go } } } } } }"
+#define GATE  "{ gate: { listen: { to: { one: { with: { type: go }, correlate: {} } } } } }"
 #define HEARD "{ heard: { set: '${ $context.heard }' } }"
 
 static const struct bytes test = BYTES_INITIAL("test");

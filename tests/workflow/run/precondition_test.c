@@ -11,7 +11,7 @@
 #include "workflow/rows/find.h"
 #include "workflow/run/repair/precondition.h"
 
-#define LISTEN "{listen: {to: {one: {with: {type: decided}}}}}"
+#define LISTEN "{listen: {to: {one: {with: {type: decided}, correlate: {}}}}}"
 #define SPACE  .namespace_name = BYTES_INITIAL("test")
 #define TARGET SPACE, .workflow_id = BYTES_INITIAL("w")
 

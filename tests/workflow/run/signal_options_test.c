@@ -11,7 +11,7 @@
 #include "tests/workflow/support/world.h"
 #include "workflow/rows/find.h"
 
-#define LISTEN    "{listen: {to: {one: {with: {type: a}}}}}"
+#define LISTEN    "{listen: {to: {one: {with: {type: a}, correlate: {}}}}}"
 #define PAUSE     "{wait: PT1M}"
 #define FAIL      "{raise: {error: {type: 'https://example.com/no', status: 500}}}"
 #define ANSWERING "l: " LISTEN ", r: {call: pawl.reply}"
@@ -346,7 +346,7 @@ static void test_a_failed_run_without_room_rejects_the_next_signal(void **state)
 static void test_a_signal_that_nothing_consumes_ends_the_runs(void **state)
 {
     (void)state;
-    deploy("p: " PAUSE ", l: {if: 'false', listen: {to: {one: {with: {type: a}}}}}");
+    deploy("p: " PAUSE ", l: {if: 'false', listen: {to: {one: {with: {type: a}, correlate: {}}}}}");
     give("b", "1");
     const struct id128 first = newest();
     pass(600);
@@ -506,7 +506,7 @@ static void test_a_reply_has_at_most_256_kib(void **state)
     ask("262139");
     assert_int_equal(strlen(reply("262139")), TEXT_BYTES + 2);
     ask("262140");
-    assert_string_equal(reply("262140"), "CONFLICT");
+    assert_string_equal(reply("262140"), "NOT_READY"); /* the run has stopped */
     assert_true(has_event(newest(), "the reply has 262145 bytes; the limit is 262144"));
 }
 

@@ -14,7 +14,8 @@
 
 /* clang-format off */
 #define HEAD                                                                                       \
-    "document: { dsl: '1.0.3', namespace: n, name: d, version: '1.0.0' }\n"                        \
+    "document: { dsl: '1.0.3', namespace: n, name: d, version: '1.0.0', " \
+"metadata: { pawl: { defaults: standard } } }\n"                        \
     "use: { functions: { half: { if: '.n == true', wait: PT1S } } }\n"                             \
     "input: { schema: { document: { type: object, required: [kind, n], properties: {"              \
     " kind: { enum: [Late, Lost] }, n: { type: integer, minimum: 1, maximum: 5 }, ids: {},"        \

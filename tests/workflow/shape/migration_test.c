@@ -119,7 +119,7 @@ static const char *source_of(int version, const char *tasks)
 {
     const size_t size = strlen(tasks) + 200;
     char *source = arena_alloc(&driven.lasting, size);
-    (void)snprintf(source, size, DRIVER_HEAD("d", "%d.0.0", "") "do: [ %s ]", version, tasks);
+    (void)snprintf(source, size, STANDARD_HEAD("d", "%d.0.0") "do: [ %s ]", version, tasks);
     return source;
 }
 
@@ -226,8 +226,7 @@ static void test_failed_run_migrates_once_the_data_is_set(void **state)
 static void test_run_with_an_incident_is_checked(void **state)
 {
     (void)state;
-#define SAFE(version, tasks)                                                                       \
-    DRIVER_HEAD("d", version, ", metadata: { pawl: { defaults: safe } }") "do: [ " tasks " ]"
+#define SAFE(version, tasks) DRIVER_HEAD("d", version, "") "do: [ " tasks " ]"
     driver_deploy(SAFE("1.0.0", FIND USE("error")));
     driver_start("d", "w", INPUT);
     driver_complete();

@@ -1,4 +1,4 @@
-/* What lint reports and what a node deploys, with and without `defaults: safe`. */
+/* What lint reports and what a node deploys, for a standard and for a safe definition. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -30,7 +30,7 @@ enum verdict { CLEAN, WARNING, LINT_ERROR, REJECTED };
 
 struct example {
     const char *body;
-    enum verdict without, with;
+    enum verdict standard, safe;
     const char *text; /* part of each finding */
 };
 
@@ -67,15 +67,15 @@ static void verdict_check(const struct example *row, const char *metadata, enum 
 static void rows_check(const struct example *rows, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        verdict_check(&rows[i], "{}", rows[i].without);
-        verdict_check(&rows[i], "{ pawl: { defaults: safe } }", rows[i].with);
+        verdict_check(&rows[i], "{ pawl: { defaults: standard } }", rows[i].standard);
+        verdict_check(&rows[i], "{}", rows[i].safe);
     }
 }
 #define ROWS_CHECK(rows) rows_check(rows, sizeof(rows) / sizeof(rows)[0])
 
 static void test_a_try_cannot_repeat_a_child(void **state)
 {
-    static const char advice[] = "set 'defaults: safe' in the child";
+    static const char advice[] = "move the child out of this 'try'";
     static const struct example rows[] = {
         {DO(TASK("t", TRY_(CHILD, RETRY(1)))), WARNING, REJECTED, advice},
         {DO(TASK("t", TRY_(CHILD, "retry: { limit: { duration: PT1M } }"))), WARNING, REJECTED,
@@ -124,9 +124,9 @@ static void test_constructs_without_effect_are_errors(void **state)
 static void test_only_steps_need_no_timeout(void **state)
 {
     static const struct example rows[] = {
-        {DO(TASK("a", "call: a")), WARNING, CLEAN, "no timeout"},
-        {DO(TASK("a", "run: { shell: { command: ls } }" PAWL("atMostOnce: false"))), WARNING, CLEAN,
-         "no timeout"},
+        {DO(TASK("a", "call: a")), CLEAN, CLEAN, ""},
+        {DO(TASK("a", "run: { shell: { command: ls } }" PAWL("atMostOnce: false"))), CLEAN, CLEAN,
+         ""},
         {DO(TASK("a", HEAR)), WARNING, WARNING, "no timeout"},
         {DO(TASK("a", "call: pawl.human, with: { title: t, groups: [g] }")), WARNING, WARNING,
          "no timeout"},
@@ -295,7 +295,7 @@ static void test_a_misplaced_setting_is_reported(void **state)
 {
     const struct example row = {.body = DO(STEP), .text = "'defaults' has no effect"};
     (void)state;
-    verdict_check(&row, "{ defaults: safe }", WARNING);
+    verdict_check(&row, "{ defaults: standard }", WARNING);
 }
 
 int main(void)

@@ -6,7 +6,7 @@
 #include "tests/workflow/code/function.h"
 
 #define LIMITED(name, version, limit)                                                              \
-    DRIVER_HEAD(name, version, ", metadata: { pawl: { runLimit: " limit " } }")
+    DRIVER_HEAD(name, version, ", metadata: { pawl: { defaults: standard, runLimit: " limit " } }")
 #define ONE_STEP         "do: [ { a: { call: work } } ]\n"
 #define JOB(limit)       LIMITED("job", "1.0.0", limit) ONE_STEP
 #define ONE_BY_TEAM      "{ key: .team, each: { running: 1 } }"
@@ -247,7 +247,7 @@ static void test_a_waiting_run_keeps_its_id_and_signals(void **state)
     driver_deploy(LIMITED("job", "1.0.0", ONE_BY_TEAM) //
                   "timeout: { after: PT10S }\n"
                   "do:\n"
-                  "- hear: { listen: { to: { one: { with: { type: go } } } } }\n"
+                  "- hear: { listen: { to: { one: { with: { type: go }, correlate: {} } } } }\n"
                   "- a: { call: work }\n");
     start("a1");
     start("a2");
@@ -386,7 +386,7 @@ static void test_a_child_never_waits_for_its_ancestor(void **state)
                   "do:\n"
                   "- down: { if: .next, do: [ { call: " CHILD("middle") " } ], then: end }\n"
                                                                         "- a: { call: work }\n");
-    driver_deploy(DRIVER_HEAD("middle", "1.0.0", "") "do: [ { call: " CHILD("job") " } ]\n");
+    driver_deploy(STANDARD_HEAD("middle", "1.0.0") "do: [ { call: " CHILD("job") " } ]\n");
 
     driver_start("job", "same", json_text("{'team': 'a', 'next': {'next': {'team': 'a'}}}"));
     assert_json(driver_show("same", "[.status, (.fault.detail | test(\"its ancestor 'same'\"))]"),
@@ -414,7 +414,7 @@ static void test_a_parent_retries_its_child_when_a_slot_is_free(void **state)
 {
     (void)state;
     driver_deploy(JOB(ONE_BY_TEAM));
-    driver_deploy(DRIVER_HEAD("middle", "1.0.0", "") "do: [ { call: " CHILD("job") " } ]\n");
+    driver_deploy(STANDARD_HEAD("middle", "1.0.0") "do: [ { call: " CHILD("job") " } ]\n");
     driver_start("middle", "p", json_text("{'next': {'team': 'a'}}"));
     const char *child = begun();
     start("a1");
@@ -475,7 +475,7 @@ static void test_a_continuation_keeps_the_slot(void **state)
 {
     (void)state;
     driver_deploy(DRIVER_HEAD("fn", "1.0.0",
-                              ", metadata: { pawl: { defaults: safe, runLimit: " ONE_BY_TEAM
+                              ", metadata: { pawl: { runLimit: " ONE_BY_TEAM
                               " } }") "do: [ { function: { call: pawl.code } } ]\n");
     for (int i = 1; i <= 3; i++)
         driver_start("fn", text("a%d", i), "{\"team\": \"a\"}");

@@ -487,18 +487,18 @@ static void extension_write(struct author *author)
 static void document_write(struct author *author, const char *name, const char *version)
 {
     const uint64_t around = author->place;
-    const char *metadata = chance(author, author->is_rich ? 15 : 50)
-                               ? ", metadata: { pawl: { onFault: compensate } }"
-                               : "";
+    const char *options = chance(author, author->is_rich ? 15 : 50) ? "onFault: compensate" : "";
+    const char *defaults = AUTHOR_STANDARD;
     if (author_adds_options && chance(author, 60))
-        metadata =
-            ", metadata: { pawl: { record: [ arguments ], attributes: { a0: 1, b: start } } }";
-    if (author_adds_defaults && chance(author, 75))
-        metadata = chance(author, 20)
-                       ? ", metadata: { pawl: { defaults: safe, onFault: compensate } }"
-                       : ", metadata: { pawl: { defaults: safe } }";
-    say(author, "document: { dsl: '1.0.3', namespace: test, name: %s, version: '%s'%s }\n", name,
-        version, metadata);
+        options = "record: [ arguments ], attributes: { a0: 1, b: start }";
+    if (author_adds_defaults && chance(author, 75)) {
+        options = chance(author, 20) ? "onFault: compensate" : "";
+        defaults = AUTHOR_SAFE;
+    }
+    say(author,
+        "document: { dsl: '1.0.3', namespace: test, name: %s, version: '%s', "
+        "metadata: { pawl: { %s, %s } } }\n",
+        name, version, defaults, options);
     if (chance(author, 20))
         say(author, "timeout: { after: PT2S }\n");
     if (chance(author, author->is_rich ? 30 : 10))

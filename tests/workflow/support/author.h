@@ -12,7 +12,7 @@ enum { AUTHOR_EVENTS = 3 }; /* types of events "e0" to "e2" */
 extern bool author_adds_options;
 /* Likewise: definitions listen more often, and call pawl.reply. */
 extern bool author_adds_replies;
-/* Likewise: most definitions have `defaults: safe`, so deployment may reject them. */
+/* Likewise: most definitions are safe, not standard, so deployment may reject them. */
 extern bool author_adds_defaults;
 /* Likewise: most forks share $context, and more tasks export. */
 extern bool author_shares_contexts;
@@ -35,7 +35,11 @@ void author_write_batches(const char *name, const char *version, uint64_t *rando
 /* Starts the line with a definition's extension, which can take it over the limit of tasks. */
 #define AUTHOR_EXTENSION "use: { extensions:"
 
-/* Some steps have this option together with `defaults: safe`, and a deployment may reject it. */
+/* Every definition has one of these. They are equally long, so one can replace the other. */
+#define AUTHOR_SAFE     "defaults:     safe"
+#define AUTHOR_STANDARD "defaults: standard"
+
+/* With author_adds_defaults, some steps have this option, and a deployment may reject it. */
 extern const char *author_commit;
 
 #endif

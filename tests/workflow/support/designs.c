@@ -166,7 +166,7 @@ void design_write(struct design_options options, struct buffer *text)
                             .is_edited = options.is_edited};
     put(&writer,
         "document: { dsl: '1.0.3', namespace: %s, name: %s, version: '%s',\n"
-        "  metadata: { designer: {}, pawl: { defaults: safe, onSet: [$context + .] } } }\n"
+        "  metadata: { designer: {}, pawl: { onSet: [$context + .] } } }\n"
         "do: [ request-0: { do: ",
         options.namespace_name, options.name, options.version);
     list_write(&writer, 4);

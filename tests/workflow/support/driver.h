@@ -8,6 +8,9 @@
 #define DRIVER_HEAD(name, version, more)                                                           \
     "document: { dsl: '1.0.3', namespace: test, name: " name ", version: '" version "'" more " }"  \
     "\n"
+/* For a test of the specification's rules of failure, or one that needs a failed run. */
+#define STANDARD_HEAD(name, version)                                                               \
+    DRIVER_HEAD(name, version, ", metadata: { pawl: { defaults: standard } }")
 
 extern struct world driven;
 

@@ -229,10 +229,9 @@ static void version_deploy(struct play *play, const char *name, const char *vers
         decision = play_decide(play, &command);
     }
 
-    static const char setting[] = "defaults: safe", harmless[] = "record: [    ]";
-    uint8_t *found = memmem(text.data, text.size, setting, sizeof setting - 1);
-    if (decision->rejection != PAWL_OK && found != NULL) { /* it turns some warnings into errors */
-        memcpy(found, harmless, sizeof harmless - 1);
+    uint8_t *found = memmem(text.data, text.size, AUTHOR_SAFE, strlen(AUTHOR_SAFE));
+    if (decision->rejection != PAWL_OK && found != NULL) { /* some warnings are errors there */
+        memcpy(found, AUTHOR_STANDARD, strlen(AUTHOR_STANDARD));
         decision = play_decide(play, &command);
     }
     if (decision->rejection != PAWL_OK)

@@ -354,7 +354,8 @@ void shape_write(unsigned level, struct shape_options options, uint64_t *random,
                             .work = {.base = "$workflow.input.work"}};
     put(&writer, "document: { dsl: '1.0.3', namespace: %s, name: %s%u, version: '%s',\n",
         options.namespace_name, options.prefix, level, options.version);
-    put(&writer, "  metadata: { pawl: { %s%s%s } } }\n", options.is_safe ? "defaults: safe, " : "",
+    put(&writer, "  metadata: { pawl: { %s%s%s } } }\n",
+        options.is_safe ? "" : "defaults: standard, ",
         options.is_request ? "request: { withdraw: exit }, " : "",
         draw(&writer, 8) == 0 ? "onFault: compensate" : "");
     put(&writer, "do:\n- all:\n    %s: ", options.is_request ? "try" : "do");

@@ -21,7 +21,7 @@ struct shape_options {
     /* Steps have work IDs (books.h), and some have no compensation or are harmless. There are also
      * functions, `raise`, `then: end`, and more commits, races and fallbacks. */
     bool is_family;
-    bool is_safe;            /* it has `defaults: safe` */
+    bool is_safe;            /* otherwise it has `defaults: standard` */
     bool avoids_child_retry; /* no `try` can repeat a child, as that setting requires */
     bool is_unattended;      /* it needs no signal or cancel to finish */
     /* Of a family that does not compensate widely: some steps commit if it is safe. */

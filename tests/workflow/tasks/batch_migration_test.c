@@ -10,7 +10,7 @@
 #include "workflow/definition/read/node.h"
 
 #define LOOP(version, count, options, body)                                                        \
-    DRIVER_HEAD("loop", version, "")                                                               \
+    STANDARD_HEAD("loop", version)                                                                 \
     "do: [ { each: { for: { in: '[range(" count ")]' }, metadata: { pawl: { " options              \
     " } }, do: [ " body " ] } } ]"
 #define WORK "{ work: { call: work } }"

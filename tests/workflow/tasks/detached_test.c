@@ -213,7 +213,8 @@ static void test_the_step_of_a_subscription_cannot_be_detached(void **state)
 #define CALLBACK                                                                                   \
     HEAD "use: { secrets: [ url ] }\n" RETRIED(                                                    \
         "{ call: http, with: { method: post, endpoint: 'https://example.com',"                     \
-        " body: '${ $secrets.url }' }, metadata: { pawl: { callback: { secret: url } } } }")
+        " body: '${ $secrets.url }' },"                                                            \
+        " metadata: { pawl: { callback: { secret: url }, atMostOnce: false } } }")
 
 static void test_a_callback_needs_its_namespace_and_repeats_only_an_equal_failure(void **state)
 {

@@ -10,7 +10,7 @@
 
 #include "tests/workflow/support/driver.h"
 
-#define ANY            "to: { any: [ { with: { type: e } } ] }"
+#define ANY            "to: { any: [ { with: { type: e }, correlate: {} } ] }"
 #define OPTION(limits) "metadata: { pawl: { gather: { " limits " } } }"
 #define VERSION(version, listen, more)                                                             \
     DRIVER_HEAD("d", version, "")                                                                  \
@@ -129,7 +129,7 @@ static void test_an_invalid_duration_fails_before_the_first_event(void **state)
     const struct msg_control set = {.act = CONTROL_SET, .input = {input, sizeof input - 1}};
     (void)state;
     begin(D("max: '${ .max }'"));
-    assert_string_equal(driver_show("w", ".status"), "\"faulted\"");
+    assert_string_equal(driver_show("w", ".status"), "\"paused\"");
     assert_int_equal(driver_control("w", set), PAWL_OK);
     assert_int_equal(control(CONTROL_RETRY), PAWL_OK);
     send_after(0, 1);
@@ -159,10 +159,12 @@ static void test_rejections(void **state)
         {D("count: 0"), "from 1 to 1000"},
         {D("count: 1001"), "from 1 to 1000"},
         {VERSION("1.0.0", "to: { any: [], until: 'false' }", OPTION("count: 2")), "'until'"},
-        {VERSION("1.0.0", "to: { any: [], until: { one: { with: { type: f } } } }",
+        {VERSION("1.0.0", "to: { any: [], until: { one: { with: { type: f }, correlate: {} } } }",
                  OPTION("count: 2")),
          "'until'"},
-        {VERSION("1.0.0", "to: { all: [ { with: { type: e } } ] }", OPTION("count: 2")), "'all'"},
+        {VERSION("1.0.0", "to: { all: [ { with: { type: e }, correlate: {} } ] }",
+                 OPTION("count: 2")),
+         "'all'"},
         {VERSION("1.0.0", ANY, OPTION("count: 2") ", foreach: { item: x }"), "'foreach'"}};
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)

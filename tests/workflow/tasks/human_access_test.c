@@ -366,9 +366,10 @@ static void test_a_name_from_a_missing_value_opens_no_task(void **state)
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
         char source[512];
         snprintf(source, sizeof source,
-                 DRIVER_HEAD("ask", "1.0.%zu",
-                             "") "do: [ ask: { input: { from: '.earlier = \"sso:\\(.x)\"' }, call: "
-                                 "pawl.human, with: { title: '${ .y }!', %s: [ 'null' ], %s } } ]",
+                 STANDARD_HEAD(
+                     "ask",
+                     "1.0.%zu") "do: [ ask: { input: { from: '.earlier = \"sso:\\(.x)\"' }, call: "
+                                "pawl.human, with: { title: '${ .y }!', %s: [ 'null' ], %s } } ]",
                  i, lists[i][0] == 'u' ? "groups" : "users", lists[i]);
         driver_deploy(source);
         driver_start("ask", "w", "{}");

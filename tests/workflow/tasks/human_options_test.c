@@ -3,7 +3,7 @@
 #include "tests/workflow/tasks/callers.h"
 
 #define ASK(more)                                                                                  \
-    DRIVER_HEAD("ask", "1.0.0", "")                                                                \
+    STANDARD_HEAD("ask", "1.0.0")                                                                  \
     "do: [ ask: { call: pawl.human, timeout: { after: PT1H }, with: { title: t, users: [ ada, "    \
     "una ], groups: [ legal ], except: [ rex ]" more " } }, next: { call: work } ]"
 #define FORM                                                                                       \

@@ -329,7 +329,7 @@ static void deploy(const char *name, const char *version)
     put(&text, name);
     put(&text, ", version: '");
     put(&text, version);
-    put(&text, "'}, do: ");
+    put(&text, "', metadata: {pawl: {defaults: standard}}}, do: "); /* a try can repeat a child */
     list_write(&text, is_child ? 1 : 0, is_child, version[0] == '2');
     put(&text, "}");
     require(decide((struct command){.kind = CMD_DEPLOY,

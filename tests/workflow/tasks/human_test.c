@@ -10,7 +10,7 @@
 #include "tests/workflow/support/driver.h"
 
 #define ASK(more)                                                                                  \
-    DRIVER_HEAD("ask", "1.0.0", "")                                                                \
+    STANDARD_HEAD("ask", "1.0.0")                                                                  \
     "do: [ ask: { call: pawl.human, with: { title: '${ \"t\" * (.title // 1) }',\n"                \
     "  users: '${ .users // [\"ada\"] }', groups: '${ [range(.groups // 0) | tostring] }',\n"      \
     "  show: '${ \"s\" * (.show // 1) }' }" more " } ]"

@@ -13,12 +13,12 @@
 #define LOOP(options, body)                                                                        \
     "{ each: { for: { in: '[range(3)]' }, metadata: { pawl: { " options " } }, do: [ " body        \
     " ] } }, "
-#define INNER(body)    "{ inner: { for: { each: p, at: n, in: [1, 2] }, do: [ " body " ] } }, "
-#define UNDO           "metadata: { pawl: { compensate: { call: undo } } }"
-#define WORK           "{ work: { call: work, " UNDO " } }, "
-#define REST           "{ rest: { wait: PT1S } }, "
-#define ERROR          "{ error: { type: runtime, status: 500 } }"
-#define FAIL           "{ fail: { if: $item == 1, raise: " ERROR " } }, "
+#define INNER(body) "{ inner: { for: { each: p, at: n, in: [1, 2] }, do: [ " body " ] } }, "
+#define UNDO        "metadata: { pawl: { compensate: { call: undo }, compensateOn: [completed] } }"
+#define WORK        "{ work: { call: work, " UNDO " } }, "
+#define REST        "{ rest: { wait: PT1S } }, "
+#define ERROR       "{ error: { type: runtime, status: 500 } }"
+#define FAIL        "{ fail: { if: $item == 1, raise: " ERROR " } }, "
 #define ITEMS_OF(name) "[.events[] | select(.event == \"" name "\") | .items]"
 
 static void start(const char *source)
@@ -60,6 +60,7 @@ static void test_concurrent_items_finish_out_of_order_and_are_compensated(void *
     driver_complete();
     assert_progress("[[2,3]]");
     assert_int_equal(driver_control("w", (struct msg_control){.act = CONTROL_CANCEL}), PAWL_OK);
+    assert_int_equal(driver_control("w", (struct msg_control){.act = CONTROL_SKIP}), PAWL_OK);
     driver_complete();
     driver_complete();
     assert_string_equal(driver_history("w", ITEMS_OF("step-abandoned")), "[[0]]");
@@ -71,8 +72,8 @@ static void test_incident_of_a_compensation_names_its_item(void **state)
 {
     (void)state;
     start(FLOW(LOOP("", WORK)));
-    driver_complete();
     assert_int_equal(driver_control("w", (struct msg_control){.act = CONTROL_CANCEL}), PAWL_OK);
+    driver_complete();
     const struct world_handout *out = &driven.handouts[driven.handout_count - 1];
     const struct msg_report report = {.run = out->handout.run,
                                       .step = out->handout.step,

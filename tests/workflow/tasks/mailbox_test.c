@@ -8,8 +8,9 @@
 
 #include "tests/workflow/support/driver.h"
 
-#define LISTEN(type) "{ " type ": { listen: { to: { one: { with: { type: " type " } } } } } }"
-#define PLAN(tasks)  DRIVER_HEAD("plan", "1.0.0", "") "do: [ " tasks " ]"
+#define LISTEN(type)                                                                               \
+    "{ " type ": { listen: { to: { one: { with: { type: " type " }, correlate: {} } } } } }"
+#define PLAN(tasks) DRIVER_HEAD("plan", "1.0.0", "") "do: [ " tasks " ]"
 
 static const struct msg_publish plain = {.wants_reply = false};
 
@@ -122,9 +123,9 @@ static void test_a_skipped_signal_can_be_sent_again_and_reaches_no_fork(void **s
 static void test_a_skipped_published_event_does_not_return(void **state)
 {
     (void)state;
-    driver_deploy(
-        PLAN("{ all: { listen: { to: { any: [ { with: { type: a } } ], until: 'false' } },"
-             " foreach: { do: [ { one: { call: work } } ] } } }"));
+    driver_deploy(PLAN("{ all: { listen: { to: { any: [ { with: { type: a }, correlate: {} } ], "
+                       "until: 'false' } },"
+                       " foreach: { do: [ { one: { call: work } } ] } } }"));
     driver_start("plan", "w", "{}");
     const struct command publish = {.kind = CMD_PUBLISH,
                                     .publish = {.namespace_name = BYTES_LITERAL("test"),

@@ -2,7 +2,7 @@
 #include "tests/workflow/tasks/expiry.h"
 
 #define HEAD   DRIVER_HEAD("d", "1.0.0", "")
-#define LISTEN "l: { listen: { to: { one: { with: { type: a } } } } }"
+#define LISTEN "l: { listen: { to: { one: { with: { type: a }, correlate: {} } } } }"
 #define WORK   "w: { call: work }"
 #define FAIL   "f: { raise: { error: { type: runtime, status: 500 } } }"
 

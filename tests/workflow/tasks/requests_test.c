@@ -92,7 +92,8 @@ static void test_a_failure_reveals_no_error(void **state)
     (void)state;
     driver_deploy(DRIVER_HEAD(
         "bad", "1.0.0",
-        OFFER("{ outcome: [ detail ] }")) "do: [ a: { set: '${ error(\"secret\") }' } ]");
+        OFFER("{ outcome: [ detail ] }, defaults: standard")) "do: [ a: { set: '${ "
+                                                              "error(\"secret\") }' } ]");
     accepted(ADA, submission("bad", "{}"));
     assert_string_equal(answer_text("status"), "");
     assert_string_equal(listed(ADA, ".requests[0] | [.status, .outcome]"), "[\"failed\",null]");
@@ -388,7 +389,7 @@ static void test_the_point_of_no_return_ends_the_time_for_an_exit(void **state)
 {
     (void)state;
     driver_deploy(DRIVER_HEAD("sale", "1.0.0",
-                              ", metadata: { pawl: { defaults: safe, request: { withdraw: exit } } "
+                              ", metadata: { pawl: { request: { withdraw: exit } } "
                               "}") "do:\n"
                                    "- all:\n"
                                    "    try:\n"

@@ -12,7 +12,7 @@
 #include "proto/base/zones.h"
 #include "tests/workflow/support/driver.h"
 
-#define D(tasks)      DRIVER_HEAD("d", "1.0.0", "") "do: [ " tasks " ]\n"
+#define D(tasks)      STANDARD_HEAD("d", "1.0.0") "do: [ " tasks " ]\n"
 #define UNTIL         "{ until: { wait: '${ .at }' } }"
 #define LOCAL(before) "{ local: { set: '${ " before "0 | strftime(\"%H\"; \"Europe/Berlin\") }' } }"
 #define WORK(name)    "{ " name ": { call: work } }"

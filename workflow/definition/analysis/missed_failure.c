@@ -130,8 +130,8 @@ static enum pawl_error compensation_check(struct compile *compile, const struct 
         call = compile->tasks[call->owner];
 
     const struct task *guard = try_find(compile, task, handles_exit_code);
-    if (!compile->definition->is_safe || call->compensation == NULL ||
-        call->compensation->is_explicit || guard == NULL || !fails_by_exit_code(task))
+    if (call->compensation == NULL || call->compensation->is_explicit || guard == NULL ||
+        !fails_by_exit_code(task))
         return PAWL_OK;
 
     TRY(compile_warn(

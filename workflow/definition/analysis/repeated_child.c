@@ -25,9 +25,8 @@ static enum pawl_error child_check(const struct compile *compile, const struct t
                                 FINDING(compile, REPEATED_CHILD, named_text("try", around->name),
                                         named_text("task", child->name)),
                                 "the '%s' of '%.*s' would start '%.*s' as a new child and repeat "
-                                "its completed steps, which 'defaults: safe' does not allow; move "
-                                "the child out of this 'try', and set 'defaults: safe' in the "
-                                "child to retry its steps",
+                                "its completed steps; move the child out of this 'try', because a "
+                                "child retries its own steps",
                                 option, TEXT_OF(around->name), TEXT_OF(child->name));
     }
     return PAWL_OK;
@@ -35,6 +34,10 @@ static enum pawl_error child_check(const struct compile *compile, const struct t
 
 enum pawl_error repeated_children_reject(struct compile *compile)
 {
+    /* The specification defines the retry of a child, so lint only warns of it there. */
+    if (compile->definition->is_standard)
+        return PAWL_OK;
+
     for (uint32_t i = 1; i < compile->task_count; i++)
         if (compile->tasks[i]->awaits_child)
             CHECK(compile, child_check(compile, compile->tasks[i]));

@@ -1,4 +1,4 @@
-/* With `defaults: safe`, a `try` cannot repeat an awaited child workflow. */
+/* A `try` cannot repeat an awaited child workflow, except under `defaults: standard`. */
 #ifndef PAWL_WORKFLOW_DEFINITION_REPEATED_CHILD_H
 #define PAWL_WORKFLOW_DEFINITION_REPEATED_CHILD_H
 

@@ -90,7 +90,7 @@ enum pawl_error repeated_writes_find(struct compile *compile)
                          "'atMostOnce: false' if repeating it is safe",
                          TEXT_OF(task->name), write));
         compile_mark_code(compile);
-        compile_mark_blocking(compile, compile->definition->is_safe &&
+        compile_mark_blocking(compile, !compile->definition->is_standard &&
                                            repeated_write_is_certain(compile, task));
     }
     return PAWL_OK;

@@ -117,7 +117,7 @@ static enum pawl_error fall_through_find(struct compile *compile, const struct t
             TEXT_OF(other.name)));
         /* The `if` of the next task may keep the cases apart. */
         const bool is_guarded = task_extended(compile->tasks[target->next])->condition != NULL;
-        compile_mark_blocking(compile, compile->definition->is_safe && !is_guarded);
+        compile_mark_blocking(compile, !compile->definition->is_standard && !is_guarded);
     }
     return PAWL_OK;
 }
@@ -428,22 +428,6 @@ static enum pawl_error stray_options_find(struct compile *compile, struct bytes 
     return PAWL_OK;
 }
 
-enum pawl_error unsafe_defaults_find(struct compile *compile)
-{
-    bool has_steps = false;
-    for (uint32_t i = 1; i < compile->task_count; i++)
-        has_steps |= compile->tasks[i]->call_type.size > 0;
-    if (compile->definition->is_safe || !has_steps)
-        return PAWL_OK;
-
-    TRY(compile_warn(compile, node_key(compile->document, "document"),
-                     REASON(MISSING_SAFE_DEFAULTS),
-                     "without 'defaults: safe', one temporary error can fail a run half way; add "
-                     "\"metadata: { pawl: { defaults: safe } }\" to 'document', which retries "
-                     "steps and opens incidents"));
-    return PAWL_OK;
-}
-
 enum pawl_error traps_find(struct compile *compile)
 {
     TRY(unreachable_find(compile));
@@ -462,8 +446,7 @@ enum pawl_error traps_find(struct compile *compile)
             TRY(partial_find(compile, task));
         if (task->export_as != NULL)
             TRY(export_check(compile, task));
-        const bool is_covered = compile->definition->is_safe && needs_only_a_worker(task);
-        if (waits_for_worker(task) && !is_covered && !has_time_limit(compile, task))
+        if (waits_for_worker(task) && !needs_only_a_worker(task) && !has_time_limit(compile, task))
             TRY(compile_warn(
                 compile, task->name,
                 FINDING(compile, NO_TIMEOUT, named_text("task", task->name),

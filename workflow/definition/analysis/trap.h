@@ -8,7 +8,5 @@ struct compile;
 
 /* Look at the whole document once it was read without an error. PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error traps_find(struct compile *compile);
-/* Warns of a definition that has steps, but not `defaults: safe`. */
-MUST_USE enum pawl_error unsafe_defaults_find(struct compile *compile);
 
 #endif

@@ -54,7 +54,7 @@ enum pawl_error uncorrelated_listens_find(struct compile *compile)
             "} }\", 'signalsOnly: true' under metadata.pawl, or \"correlate: {}\" for a broadcast",
             TEXT_OF(task->name)));
         compile_mark_code(compile);
-        compile_mark_blocking(compile, compile->definition->is_safe);
+        compile_mark_blocking(compile, !compile->definition->is_standard);
     }
     return PAWL_OK;
 }

@@ -143,7 +143,7 @@ struct definition {
     struct bytes namespace_name, name, version;
     struct bytes value;
     bool compensates_on_fault;
-    bool is_safe;           /* it has `defaults: safe` */
+    bool is_standard;       /* no step is retried by default, and an uncaught error fails a run */
     bool records_arguments; /* the default of its tasks */
     bool listens_since_run; /* its runs record where in the log they started */
     bool is_code;           /* its only task is pawl.code */

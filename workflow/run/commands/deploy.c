@@ -11,7 +11,7 @@
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/records/builds.h"
-#include "workflow/run/records/required_defaults.h"
+#include "workflow/run/records/stored_defaults.h"
 #include "workflow/run/throttle/declared.h"
 
 #include "proto/reasons/reasons.h"
@@ -99,7 +99,8 @@ static enum pawl_error dissents_pack(struct decide *decide, const struct definit
 }
 
 static enum pawl_error answer_make(struct decide *decide, const struct definition *definition,
-                                   bool is_existing, bool is_withdrawn)
+                                   bool is_existing, bool is_withdrawn,
+                                   const struct definition_warning *of_defaults)
 {
     struct buffer *buffer = decide->scratch;
     struct bytes more = {NULL, 0}; /* warnings that only a cluster can give */
@@ -107,6 +108,10 @@ static enum pawl_error answer_make(struct decide *decide, const struct definitio
     const struct definition_warning *warnings = definition_warnings(definition, &count);
 
     uint32_t more_count = unserved_pack(decide, definition, buffer);
+    if (of_defaults->diag.text[0] != '\0') {
+        warning_pack(buffer, of_defaults);
+        more_count++;
+    }
     TRY(dissents_pack(decide, definition, buffer, &more_count));
     if (is_withdrawn) {
         warning_pack(buffer,
@@ -133,9 +138,8 @@ static enum pawl_error answer_make(struct decide *decide, const struct definitio
 
 static enum pawl_error definition_put(struct decide *decide, const struct definition *definition)
 {
-    struct definition_row row = {.value = definition->value,
-                                 .deployed_us = decide->context->now_us,
-                                 .has_ecma_patterns = true};
+    struct definition_row row = {.deployed_us = decide->context->now_us, .has_ecma_patterns = true};
+    TRY(wf_defaults_store(decide, definition, &row));
     if (decide->command->deploy.keeps_source)
         row.source = decide->command->deploy.source;
     TRY(changes_put_row(&decide->changes, TABLE_DEFINITION,
@@ -221,8 +225,10 @@ static enum pawl_error deploy_new(struct decide *decide, const struct definition
         changes_get_row(&decide->changes, TABLE_DEFINITION, key, &schema_definition_row, &row);
     if (error != PAWL_OK && error != PAWL_E_NOT_FOUND)
         return error;
-    bool is_existing = error == PAWL_OK;
-    if (is_existing && !bytes_equal(row.value, definition->value))
+    bool is_existing = error == PAWL_OK, is_same = true;
+    if (is_existing)
+        TRY(wf_version_is_same(decide, &row, definition, &is_same));
+    if (!is_same)
         return wf_reject(
             decide, PAWL_E_EXISTS,
             REASON_WITH(decide->arena, VERSION_EXISTS, named_text("definition", definition->name),
@@ -232,16 +238,17 @@ static enum pawl_error deploy_new(struct decide *decide, const struct definition
             (int)definition->name.size, (const char *)definition->name.data);
     if (!is_existing) { /* a worker deploys its function again whenever it starts */
         TRY(uses_reject(decide, definition));
-        TRY(wf_defaults_check(decide, definition, "deployed"));
         TRY(wf_builds_check(decide, definition));
         TRY(lint_check(decide, definition));
     }
+    struct definition_warning of_defaults;
+    TRY(wf_defaults_warn(decide, definition, is_existing ? &row : NULL, &of_defaults));
     const bool is_withdrawn = is_existing && row.is_withdrawn;
     if (!is_withdrawn) /* a pipeline that deploys every file must not undo a withdrawal */
         TRY(latest_put(decide, definition));
     if (!is_existing)
         TRY(definition_put(decide, definition));
-    TRY(answer_make(decide, definition, is_existing, is_withdrawn));
+    TRY(answer_make(decide, definition, is_existing, is_withdrawn, &of_defaults));
     struct request_row request = {.answer = decide->decision->answer};
     TRY(wf_request_keep(decide, &request));
     return wf_request_expire(decide, decide->command->request);
@@ -259,7 +266,10 @@ static enum pawl_error refusal_check(struct decide *decide, const struct computa
             &decide->changes, TABLE_DEFINITION,
             key_definition(decide->arena, known->namespace_name, known->name, known->version),
             &schema_definition_row, &row);
-    if (error != PAWL_E_NOT_FOUND && (error != PAWL_OK || bytes_equal(row.value, known->value)))
+    bool is_same = false;
+    if (error == PAWL_OK)
+        error = wf_version_is_same(decide, &row, known, &is_same);
+    if (error != PAWL_E_NOT_FOUND && (error != PAWL_OK || is_same))
         return error;
     decide->decision->diag = read->diag;
     decide->decision->reason = rejection_of(decide, &read->diag);

@@ -14,7 +14,6 @@
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/decision/request.h"
 #include "workflow/run/events/schedule_rows.h"
-#include "workflow/run/records/required_defaults.h"
 #include "workflow/run/throttle/declared.h"
 #include "workflow/run/warnings/answers.h"
 
@@ -178,22 +177,6 @@ static enum pawl_error withdrawal_check(struct decide *decide)
                      TEXT_OF(target->version), TEXT_OF(target->name));
 }
 
-static enum pawl_error restoration_check(struct decide *decide)
-{
-    const struct undeploy *target = &decide->command->undeploy;
-    const struct run_row names = {.namespace_name = target->namespace_name,
-                                  .definition = target->name,
-                                  .version = target->version};
-    const struct definition *definition;
-    bool are_required;
-    TRY(wf_defaults_are_required(decide, &are_required));
-    if (!are_required)
-        return PAWL_OK;
-
-    TRY(wf_version_get(decide, &names, &definition));
-    return wf_defaults_check(decide, definition, "restored");
-}
-
 static enum pawl_error version_change(struct decide *decide, struct bytes key,
                                       struct bytes *latest_out)
 {
@@ -207,8 +190,6 @@ static enum pawl_error version_change(struct decide *decide, struct bytes key,
         return changes_delete(&decide->changes, TABLE_DEFINITION, key);
     }
 
-    if (operation == UNDEPLOY_RESTORE && row.is_withdrawn)
-        TRY(restoration_check(decide));
     row.is_withdrawn = operation == UNDEPLOY_WITHDRAW;
     if (row.is_withdrawn) {
         TRY(withdrawal_check(decide));

@@ -575,7 +575,7 @@ enum pawl_error wf_token_skip(struct decide *decide, struct run *run, struct tok
         TRY(wf_effect_supplied(decide, run, token));
     TRY(is_unstarted ? wf_fallback_skip(decide, run, token)
                      : wf_caught_complete(decide, run, &token->row.awaited));
-    if (token->row.awaited.is_undo && run->definition->is_safe)
+    if (token->row.awaited.is_undo)
         TRY(wf_child_incident_check(decide, run, &token->row.awaited));
     if (step_state_of(&token->row.awaited) == STEP_SHELVED)
         TRY(wf_step_reopen(decide, run, token));

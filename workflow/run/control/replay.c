@@ -517,7 +517,7 @@ static enum pawl_error record_begin(struct replay *replay, const struct journal_
     replay->decide->begun_us = record->time_us - record->computed_us;
     replay->decide->arena_begin = replay->decide->arena->used;
     replay->decide->fault = (struct fault){.step = 0};
-    run->is_reopened = run->has_resolved_doubt = false;
+    run->is_reopened = false;
     run->stopped_by = bytes_of(NULL, 0);
     run->row.tokens = run->failed;
     if (run_status_is_open(run->row.status))

@@ -153,7 +153,8 @@ static enum pawl_error compensation_is_lost(struct decide *decide, const struct 
 
     const struct compensation_spec *spec =
         run->definition->tasks[wf_task_at(run, settlement->task)]->compensation;
-    if (spec == NULL || spec->on_unknown || (run->definition->is_safe && !spec->is_explicit))
+    /* Up to 0.8.0, a standard run stored none at an unknown outcome, and its rows do not say so. */
+    if (spec == NULL || spec->on_unknown || (!spec->is_explicit && !run->definition->is_standard))
         return PAWL_OK;
 
     struct token *token;
@@ -263,7 +264,7 @@ static enum pawl_error step_complete(struct decide *decide, struct run *run, str
     return error;
 }
 
-/* Without `defaults: safe`, an unknown outcome has not stored one. */
+/* With `compensateOn`, or up to 0.8.0, an unknown outcome may not have stored one. */
 static enum pawl_error compensation_store(struct decide *decide, struct run *run,
                                           struct token *token, struct bytes key)
 {

@@ -177,14 +177,16 @@ struct buffer *engine_scratch(struct engine *engine)
     return &engine->scratch;
 }
 
-/* Every decision compares its definition's row, so comments must not add to that cost. */
+/* Every decision compares its definition's row, so comments must not add to that cost. The
+ * fields after the source are omitted too: none that matters changes after the deployment, whose
+ * time is compared. */
 static struct bytes row_without_source(struct bytes row)
 {
     struct arena arena = {0};
     struct definition_row decoded;
     if (codec_decode(&schema_definition_row, row, &arena, &decoded, NULL) == PAWL_OK &&
-        decoded.source.size > 0 && decoded.source.data + decoded.source.size == row.data + row.size)
-        row.size -= decoded.source.size;
+        decoded.source.size > 0)
+        row.size = (size_t)(decoded.source.data - row.data);
     arena_done(&arena);
     return row;
 }

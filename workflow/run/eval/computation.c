@@ -3,6 +3,7 @@
 #include "proto/base/limits.h"
 #include "proto/reasons/doubts.h"
 #include "workflow/definition/clauses/task.h"
+#include "workflow/definition/defaults.h"
 #include "workflow/expression/expression.h"
 #include "workflow/rows/planted.h"
 #include "workflow/rows/state.h"
@@ -91,6 +92,12 @@ static enum pawl_error source_run(struct computation *computation)
     return error;
 }
 
+bool definition_row_is_standard(const struct definition_row *row)
+{
+    const enum defaults stated = defaults_stated(row->value);
+    return stated == DEFAULTS_STANDARD || (stated == DEFAULTS_UNSTATED && !row->is_safe_by_default);
+}
+
 enum pawl_error definition_of_row(struct bytes row, const struct task_kind *const kinds[],
                                   struct arena *work, struct definition **definition_out,
                                   struct pawl_diag *diag)
@@ -100,6 +107,7 @@ enum pawl_error definition_of_row(struct bytes row, const struct task_kind *cons
     TRY(definition_load(decoded.value, kinds, definition_out, diag));
     (*definition_out)->has_format_4_rules = decoded.has_format_4_rules;
     (*definition_out)->has_jq_patterns = !decoded.has_ecma_patterns;
+    (*definition_out)->is_standard = definition_row_is_standard(&decoded);
     return PAWL_OK;
 }
 

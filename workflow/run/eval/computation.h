@@ -80,6 +80,10 @@ MUST_USE enum pawl_error computations_add(struct computations *computations,
 void computations_run(struct computations *computations);
 void computations_done(struct computations *computations);
 
+struct definition_row;
+
+/* Returns whether the stored version has the specification's rules of failure. */
+bool definition_row_is_standard(const struct definition_row *row);
 /* COMPUTE_ROW, at once. Errors as of definition_load. */
 MUST_USE enum pawl_error definition_of_row(struct bytes row, const struct task_kind *const kinds[],
                                            struct arena *work, struct definition **definition_out,

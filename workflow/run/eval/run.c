@@ -420,7 +420,6 @@ enum pawl_error wf_incident_resolve(struct decide *decide, struct run *run, stru
         TRY(changes_delete(&decide->changes, TABLE_STOPPED,
                            listed_key(decide, run, number, &incident)));
     token->resolved_doubt = doubt_unpack(incident.doubt).id;
-    run->has_resolved_doubt |= incident.doubt.size > 0;
     incident.resolved_us = decide->context->now_us;
     const struct journal_event event = {.kind = EV_INCIDENT_RESOLVED,
                                         .task = incident.pointer,

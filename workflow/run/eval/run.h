@@ -70,12 +70,11 @@ struct run {
     uint32_t renewed_count, outdated_count; /* pending compensations, after a migration */
     uint64_t queued_us; /* since when the step that it dispatches had waited; 0: it had not */
     bool is_new;
-    bool is_unchecked;  /* its data was too complex for the check of this migration */
-    bool is_reopened;   /* it had failed before this decision */
-    bool is_in_batch;   /* the command is one of many */
-    bool is_terminated; /* now: nothing is to be undone */
-    bool has_resolved;  /* an incident, in this decision */
-    bool has_resolved_doubt;
+    bool is_unchecked;     /* its data was too complex for the check of this migration */
+    bool is_reopened;      /* it had failed before this decision */
+    bool is_in_batch;      /* the command is one of many */
+    bool is_terminated;    /* now: nothing is to be undone */
+    bool has_resolved;     /* an incident, in this decision */
     bool has_lost_tokens;  /* this decision has ended some beside another one */
     bool has_slept;        /* a turn of this decision has consumed the end of a sleep */
     bool has_opened_lanes; /* this decision has started concurrent items */

@@ -62,22 +62,6 @@ enum pawl_error wf_undo_put(struct decide *decide, const struct run *run, uint32
                            false);
 }
 
-/* Only a try that has been retried can have seen the same visit of the task before, and the
- * outermost of them has seen the most; or the task began anew under another version, or was
- * retried in place. */
-static bool is_retried(const struct run *run, const struct token *token, uint32_t *mark_out)
-{
-    bool is_found = run->row.past_versions.count > 0 || run->definition->is_safe;
-    *mark_out = 0;
-    for (uint32_t i = 0; i < token->frame_count && (!is_found || WF_MUTANT(UNDO_DOUBLED)); i++) {
-        if (token->frames[i].retries == 0)
-            continue;
-        *mark_out = token->frames[i].undo_mark;
-        is_found = true;
-    }
-    return is_found;
-}
-
 static struct bytes business_key_of(const struct undo_row *undo)
 {
     return bytes_have_prefix(undo->type, BYTES_LITERAL("sql."))
@@ -115,10 +99,9 @@ static bool is_undone_by_other(const struct run *run, const struct token *token,
 static enum pawl_error same_visit_drop(struct decide *decide, struct run *run, struct token *token,
                                        const struct undo_row *fresh)
 {
-    uint32_t mark;
-    if (!is_retried(run, token, &mark))
+    if (WF_MUTANT(UNDO_DOUBLED))
         return PAWL_OK;
-    for (size_t i = run->undo_count; i-- > 0 && run->undos[i].number > mark;) {
+    for (size_t i = run->undo_count; i-- > 0;) {
         const struct pending_undo pending = run->undos[i];
         if (run->definition->is_code && is_undone_by_other(run, token, pending.number))
             continue;

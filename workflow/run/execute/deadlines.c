@@ -1,5 +1,4 @@
-/* Restarts the timeouts around a task after its incident is resolved, under `defaults: safe` or
- * after a doubt.
+/* Restarts the timeouts around a task after its incident is resolved.
  *
  * An incident can stay open for longer than the timeouts around it. Firing such a timeout after the
  * repair would revoke the step that the operator has just retried, and dropping it would leave the
@@ -83,7 +82,7 @@ static enum pawl_error frame_restart(struct decide *decide, struct run *run,
 
 enum pawl_error wf_deadlines_restart(struct decide *decide, struct run *run)
 {
-    if (run->tokens == NULL || !(run->definition->is_safe || run->has_resolved_doubt))
+    if (run->tokens == NULL)
         return PAWL_OK;
 
     /* No timeout may interrupt the compensations with which a run finishes. */

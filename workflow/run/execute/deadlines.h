@@ -1,6 +1,6 @@
-/* Under `defaults: safe`, a timeout that an incident has stopped, or that has expired during one,
- * restarts when its task has no incident any more. Firing it instead would revoke the step that the
- * operator has just retried. */
+/* A timeout that an incident has stopped, or that has expired during one, restarts when its task
+ * has no incident any more. Firing it instead would revoke the step that the operator has just
+ * retried. */
 #ifndef PAWL_WORKFLOW_RUN_EXECUTE_DEADLINES_H
 #define PAWL_WORKFLOW_RUN_EXECUTE_DEADLINES_H
 

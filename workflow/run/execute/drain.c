@@ -7,6 +7,7 @@
 #include "workflow/run/commits/passed_commit.h"
 #include "workflow/run/commits/unfinished.h"
 #include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/eval/undo.h"
 #include "workflow/run/events/coming.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/compensate.h"
@@ -213,7 +214,7 @@ enum pawl_error wf_drain_and_cancel(struct decide *decide, struct run *run)
     run->row.is_cancelling = true;
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         is_needed |= wf_drain_awaits_step(decide, run, token);
-    if (!is_needed)
+    if (!is_needed || !wf_undo_rule_applies(run, NULL, EV_DRAIN_STARTED))
         return cancel_finish(decide, run);
     for (struct token *token = run->tokens; token != NULL; token = token->next) {
         if (branch_place(&token->row) == BRANCH_JOINED || wf_drain_awaits_step(decide, run, token))

@@ -1,10 +1,6 @@
 #include "workflow/run/records/required_defaults.h"
 
-#include "proto/reasons/reasons.h"
 #include "proto/value/required_defaults.h"
-#include "workflow/definition/clauses/task.h"
-#include "workflow/definition/read/node.h"
-#include "workflow/definition/unsafe.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -18,25 +14,6 @@ enum pawl_error wf_defaults_are_required(struct decide *decide, bool *are_requir
         changes_get(&decide->changes, TABLE_META, META_REQUIRED_DEFAULTS, &row);
     *are_required_out = error == PAWL_OK;
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
-}
-
-enum pawl_error wf_defaults_check(struct decide *decide, const struct definition *definition,
-                                  const char *operation)
-{
-    const struct unsafe_kind *kind = definition_unsafe_kind(definition);
-    bool are_required = false;
-    if (kind != NULL)
-        TRY(wf_defaults_are_required(decide, &are_required));
-    if (!are_required)
-        return PAWL_OK;
-
-    const struct reason reason = REASON_WITH(
-        decide->arena, SAFE_DEFAULTS_REQUIRED, named_text("definition", definition->name),
-        named_text("version", definition->version), named_string("kind", kind->name));
-    return wf_reject(decide, PAWL_E_INVALID, reason,
-                     "this cluster requires safe defaults, so '%.*s' %.*s was not %s; %s",
-                     TEXT_OF(definition->name), TEXT_OF(definition->version), operation,
-                     kind->remedy);
 }
 
 /* A repetition changes nothing, so no request row is stored. */

@@ -5,10 +5,5 @@
 #include "workflow/run/decision/decide.h"
 
 MUST_USE enum pawl_error wf_defaults_are_required(struct decide *decide, bool *are_required_out);
-/* Returns PAWL_E_INVALID if the cluster requires safe defaults, and the definition has none.
- * `operation` completes the sentence "the version was not ...". */
-MUST_USE enum pawl_error wf_defaults_check(struct decide *decide,
-                                           const struct definition *definition,
-                                           const char *operation);
 
 #endif

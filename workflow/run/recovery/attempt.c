@@ -150,17 +150,12 @@ static bool has_unrecorded_past(const struct run *run, const struct token *token
 }
 
 /* Returns whether the error of a repeatable step gets the effect `unknown`. */
-static bool shows_doubt(const struct run *run, const struct step_row *step, bool is_inferred)
+static bool shows_doubt(const struct run *run, const struct step_row *step)
 {
     const bool was_interrupted = step->losses > 0 || step->was_handed_over;
     const bool is_in_doubt =
         step->outcome == OUTCOME_UNKNOWN || (step->outcome < OUTCOME_UNKNOWN && was_interrupted);
     if (!is_in_doubt || step->is_undo || run->definition->tasks[step->task]->is_part)
-        return false;
-
-    /* If the worker has stated no effect and the definition does not use `defaults: safe`, keep the
-     * standard's error object unchanged, because definitions pass it on. */
-    if (is_inferred && !run->definition->is_safe)
         return false;
 
     /* Two readers take any effect in an error to mean that the step is unrepeatable: the parent of
@@ -188,7 +183,7 @@ struct failed_attempt wf_attempt_judge(struct decide *decide, const struct run *
         decide->fault.is_final = true;
         decide->fault.problem.effect =
             bytes_string(step_effect_name(wf_outcome_rule(step->outcome)->effect));
-    } else if (shows_doubt(run, step, attempt.is_inferred)) {
+    } else if (shows_doubt(run, step)) {
         decide->fault.problem.effect = bytes_string(step_effect_name(EFFECT_UNKNOWN));
     }
     return attempt;

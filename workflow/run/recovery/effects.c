@@ -196,8 +196,8 @@ enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run, struct
             return PAWL_OK;  /* an earlier attempt has completed */
         if (pending != NULL) /* of other work under the same key */
             unknown.sole_attempt = (struct msg_fence){.index = 0};
-        if (pending == NULL && run->definition->is_safe && !run->is_terminated &&
-            !spec->is_explicit)
+        if (pending == NULL && !run->is_terminated && !spec->is_explicit &&
+            wf_undo_rule_applies(run, NULL, EV_COMPENSATION_CAPTURED))
             TRY(wf_undo_capture_undecided(decide, run, &call, &undo));
         partial_note(run, &call);
         TRY(wf_undo_work_key(decide, run, &undo, &unknown.covered_by));
@@ -315,8 +315,7 @@ enum pawl_error wf_effect_caught(struct decide *decide, struct run *run, const s
     const struct step_row *step = token->over;
     const bool was_accepted = step != NULL && step->task == wf_token_top(token)->task &&
                               step_state_of(step) == STEP_FAILED && step->outcome == OUTCOME_DONE;
-    if (wf_effects_are_kept(run) || !was_accepted || !run->definition->is_safe ||
-        !is_reversible(run, token))
+    if (wf_effects_are_kept(run) || !was_accepted || !is_reversible(run, token))
         return PAWL_OK;
 
     /* The `catch` of a workflow written as code opens an incident for such a step. */
@@ -337,7 +336,7 @@ enum pawl_error wf_effect_known(struct decide *decide, struct run *run, const st
                                                                                : COMPLETED_STEP;
     for (const struct token *other = run->tokens;
          call > 0 && call < token->frame_count && other != NULL; other = other->next)
-        if (run->definition->is_safe && wf_frames_shared(token, other) >= call &&
+        if (wf_frames_shared(token, other) >= call &&
             other->frames[call - 1].has_completed_step < completed)
             other->frames[call - 1].has_completed_step = completed;
     if (call > 0 && call < token->frame_count)
@@ -363,7 +362,7 @@ enum pawl_error wf_functions_interrupt(struct decide *decide, struct run *run,
             !wf_run_task(run, wf_token_top(&call))->compensation->is_explicit &&
             wf_undo_of_call(run, &call) == 0) {
             TRY(wf_undo_of_work(decide, run, &call, &undo, &pending));
-            if (pending == NULL)
+            if (pending == NULL && wf_undo_rule_applies(run, NULL, EV_COMPENSATION_CAPTURED))
                 TRY(wf_undo_capture_undecided(decide, run, &call, &undo));
             partial_note(run, &call);
         }

@@ -12,8 +12,8 @@ uint32_t wf_compensated_frames(const struct run *run, const struct token *token)
 bool wf_effects_are_kept(const struct run *run);
 /* Returns whether giving up this step leaves its outcome unknown. */
 bool wf_effect_is_possible(const struct run *run, const struct step_row *step);
-/* Names the token's step, which has just ended with an unknown outcome. Under `defaults: safe`, it
- * also stores the compensation. */
+/* Names the token's step, which has just ended with an unknown outcome, and stores its
+ * compensation. */
 MUST_USE enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run,
                                            struct token *token, const struct step_row *step);
 /* Records that the token's step has taken effect, and lists it if a drain discards its branch. */
@@ -31,8 +31,8 @@ MUST_USE enum pawl_error wf_effect_supplied(struct decide *decide, struct run *r
 /* Below cluster version 14, such a step is listed only when the definition handles its error. */
 MUST_USE enum pawl_error wf_effect_caught(struct decide *decide, struct run *run,
                                           const struct token *token);
-/* Under `defaults: safe`, an operator decides about the compensation of a function that is
- * interrupted after one of its steps has completed. The first `kept` frames continue. */
+/* An operator decides about the compensation of a function that is interrupted after one of its
+ * steps has completed. The first `kept` frames continue. */
 MUST_USE enum pawl_error wf_functions_interrupt(struct decide *decide, struct run *run,
                                                 const struct token *token, uint32_t kept);
 /* The same if an error leaves the innermost task, after one of its steps has written. */

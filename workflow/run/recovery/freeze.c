@@ -9,10 +9,9 @@
  * tokens of its scope. A frozen token moves only inside a call whose compensation it may yet store,
  * and enters only tasks that compute. Every other move is parked.
  *
- * For example, under `defaults: safe`, a timer wins a race while a worker runs a charge that has a
- * refund. The winner's move is parked, and both branches are frozen. When the worker reports, the
- * losing branch stores the refund, but does not start its next step. execute/drain.c then lets the
- * winner continue.
+ * For example, a timer wins a race while a worker runs a charge that has a refund. The winner's
+ * move is parked, and both branches are frozen. When the worker reports, the losing branch stores
+ * the refund, but does not start its next step. execute/drain.c then lets the winner continue.
  */
 #include "workflow/run/recovery/freeze.h"
 
@@ -32,19 +31,17 @@ bool wf_drain_awaits_step(const struct decide *decide, const struct run *run,
                           const struct token *token)
 {
     const struct step_row *step = &token->row.awaited;
-    return run->definition->is_safe && step_state_of(step) == STEP_OUT && !step->is_child &&
-           !step->is_undo && !wf_attempt_is_unseen(decide, step) &&
+    return step_state_of(step) == STEP_OUT && !step->is_child && !step->is_undo &&
+           !wf_attempt_is_unseen(decide, step) &&
            (wf_compensated_frames(run, token) > 0 || wf_step_commits(run, step)) &&
            !WF_MUTANT(SCOPE_NOT_DRAINED);
 }
 
 /* Returns whether the token's compensation continues although the task at scope `expired` has timed
- * out. Without `defaults: safe`, any timeout around a compensation interrupts it. With the setting,
- * only the timeout of the `pawl.compensate` task itself does. */
-static bool outlasts_timeout(const struct run *run, const struct token *token, uint32_t expired)
+ * out. Only the timeout of the `pawl.compensate` task itself interrupts it. */
+static bool outlasts_timeout(const struct token *token, uint32_t expired)
 {
-    return run->definition->is_safe &&
-           (token->frame_count > expired || wf_token_top(token)->phase != PHASE_BODY);
+    return token->frame_count > expired || wf_token_top(token)->phase != PHASE_BODY;
 }
 
 bool wf_drain_is_needed(const struct decide *decide, const struct run *run,
@@ -57,10 +54,9 @@ bool wf_drain_is_needed(const struct decide *decide, const struct run *run,
             !wf_is_in_scope(other, token, scope))
             continue;
         if (expired != 0 && wf_is_in_scope(other, token, expired) &&
-            !(compensates && outlasts_timeout(run, other, expired)))
+            !(compensates && outlasts_timeout(other, expired)))
             continue;
-        return run->definition->is_safe || branch_is_in_drain(&token->row) ||
-               wf_undo_rule_applies(run, NULL, EV_DRAIN_STARTED);
+        return branch_is_in_drain(&token->row) || wf_undo_rule_applies(run, NULL, EV_DRAIN_STARTED);
     }
     return false;
 }
@@ -69,7 +65,7 @@ void wf_drain_expire(const struct run *run, const struct token *token, uint32_t 
 {
     for (struct token *other = run->tokens; other != NULL; other = other->next)
         if (other->row.undoing.is_on && branch_sequel(&other->row) != SEQUEL_MOVE &&
-            wf_is_in_scope(other, token, expired) && !outlasts_timeout(run, other, expired))
+            wf_is_in_scope(other, token, expired) && !outlasts_timeout(other, expired))
             wf_token_expire(other);
 }
 

@@ -1,6 +1,6 @@
 /* Starts a drain. A token that would end other branches first waits for their started
- * compensations and, under `defaults: safe`, for their running steps that have a compensation or
- * commit. Meanwhile every token of the scope is frozen. execute/drain.h finishes the drain. */
+ * compensations, and for their running steps that have a compensation or commit. Meanwhile every
+ * token of the scope is frozen. execute/drain.h finishes the drain. */
 #ifndef PAWL_WORKFLOW_RUN_RECOVERY_FREEZE_H
 #define PAWL_WORKFLOW_RUN_RECOVERY_FREEZE_H
 

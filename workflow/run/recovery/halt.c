@@ -34,7 +34,7 @@ enum pawl_error wf_halt_for_retry(struct decide *decide, struct run *run, struct
     const struct step_row *step = token->over;
     struct task_frame *frame = wf_token_top(token);
     *is_retried_out = false;
-    if (!run->definition->is_safe || WF_MUTANT(STEP_NOT_RETRIED) ||
+    if (run->definition->is_standard || WF_MUTANT(STEP_NOT_RETRIED) ||
         branch_is_in_drain(&token->row) || step->is_human || decide->fault.is_final ||
         has_retry_policy(run, token))
         return PAWL_OK;

@@ -5,8 +5,8 @@
 
 #include "workflow/run/eval/run.h"
 
-/* Under `defaults: safe`, schedules another attempt of the step that has just failed with
- * decide->fault, which is retryable, or stops before it would repeat a write. */
+/* Unless the definition is standard, schedules another attempt of the step that has just failed
+ * with decide->fault, which is retryable, or stops before it would repeat a write. */
 MUST_USE enum pawl_error wf_halt_for_retry(struct decide *decide, struct run *run,
                                            struct token *token, bool *is_retried_out);
 /* Keeps decide->fault, which is packed, until a drain has finished. `error` has its source, its

@@ -99,8 +99,8 @@ enum pawl_error wf_fault_plan(struct decide *decide, struct run *run, struct tok
 {
     const struct definition *definition = run->definition;
     const uint32_t expired = kind == ERROR_OF_TASK ? 0 : depth + 1;
-    const bool may_stop =
-        definition->is_safe && !definition->compensates_on_fault && !WF_MUTANT(ERROR_NOT_STOPPED);
+    const bool may_stop = !definition->is_standard && !definition->compensates_on_fault &&
+                          !WF_MUTANT(ERROR_NOT_STOPPED);
     *plan_out = (struct fault_plan){.course = FAULT_UNWINDS, .scope = 1};
     if (kind == ERROR_OF_TASK && branch_is_in_drain(&token->row)) {
         plan_out->course = FAULT_WAITS;

@@ -19,7 +19,7 @@ MUST_USE enum pawl_error wf_retry_choose(struct decide *decide, struct run *run,
                                          const struct place *place,
                                          const struct retry_policy *policy, uint32_t retries,
                                          uint64_t began_us, struct retry_choice *choice_out);
-/* The policy of compensations, and of steps under `defaults: safe`. */
+/* The policy of compensations, and the default retry of steps. */
 struct retry_choice wf_retry_default(struct decide *decide, uint32_t retries);
 /* Returns the delay of the token's retry: the policy's, or a longer one that the worker asks for.
  * Marks the token as postponed if the worker's delay is very long. */

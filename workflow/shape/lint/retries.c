@@ -44,11 +44,11 @@ static enum pawl_error pause_check(struct compile *compile, const struct task *t
     const struct task *catching = catch_all_find(compile, task, is_raise);
     if (catching == NULL)
         return PAWL_OK;
-    const char *remedy = compile->definition->is_safe
-                             ? "remove 'onFault', and catch only the errors that need no incident"
-                             : "set 'defaults: safe' in document.metadata.pawl and remove the "
-                               "'try', or give that catch only a 'retry', such as '{ limit: { "
-                               "attempt: { count: 0 } } }', or end its 'do' with a 'raise'";
+    const char *remedy = compile->definition->is_standard
+                             ? "remove 'defaults: standard' and the 'try', or give that catch only "
+                               "a 'retry', such as '{ limit: { attempt: { count: 0 } } }', or end "
+                               "its 'do' with a 'raise'"
+                             : "remove 'onFault', and catch only the errors that need no incident";
     TRY(compile_warn(compile, node_key(task_options(task), "onFault"),
                      FINDING(compile, UNREACHABLE_PAUSE, named_text("task", task->name),
                              named_text("try", catching->name)),
@@ -262,7 +262,7 @@ static enum pawl_error loop_check(const struct attempt *attempt, const struct ta
                          "a retry of '%.*s' computes the list of '%.*s' again; if the list has "
                          "changed, items get the idempotency keys of other items, and a worker "
                          "can skip them as done; compute the list before the 'try', or remove "
-                         "the 'try' and retry each step with 'defaults: safe'",
+                         "the 'try' and rely on each step's default retry",
                          TEXT_OF(repeating->name), TEXT_OF(task->name)));
         compile_mark_code(compile);
         compile_mark_blocking(compile, true);
@@ -311,8 +311,8 @@ static enum pawl_error at_most_once_check(const struct attempt *attempt, const s
                      FINDING(compile, REPEATED_AT_MOST_ONCE, named_text("task", task->name),
                              named_text("try", repeating->name)),
                      "a retry of '%.*s' runs '%.*s' again after it has completed, although it is "
-                     "at most once; give it a 'try' of its own, or remove the 'try' and retry "
-                     "each step with 'defaults: safe'",
+                     "at most once; give it a 'try' of its own, or remove the 'try' and rely on "
+                     "each step's default retry",
                      TEXT_OF(repeating->name), TEXT_OF(task->name)));
     compile_mark_code(compile);
     compile_mark_blocking(compile, !may_be_skipped(attempt, task));
@@ -351,7 +351,7 @@ static enum pawl_error child_check(struct compile *compile, const struct task *r
                                  named_text("try", repeating->name)),
                          "a retry of '%.*s' starts '%.*s' as a new child, which repeats completed "
                          "steps under new idempotency keys; move the child out of this 'try', and "
-                         "set 'defaults: safe' in the child to retry its steps",
+                         "let the child retry its own steps",
                          TEXT_OF(repeating->name), TEXT_OF(task->name)));
         compile_mark_code(compile);
     }

@@ -174,11 +174,11 @@ static enum pawl_error place_check(struct compile *compile, struct bytes node,
                           node_elements_of(list).left == 1 &&
                           node_elements_of(compile->extensions).left == 0;
 
-    if (!is_alone || !definition->is_safe || definition->compensates_on_fault)
+    if (!is_alone || definition->is_standard || definition->compensates_on_fault)
         return compile_fail(compile, node, PAWL_E_INVALID,
                             FINDING(compile, MISPLACED_FUNCTION, named_string("name", "pawl.code")),
-                            "pawl.code must be the only task of a definition that has 'defaults: "
-                            "safe', and neither extensions nor 'onFault'");
+                            "pawl.code must be the only task of a definition without 'defaults: "
+                            "standard', extensions and 'onFault'");
     return node_want_keys(compile, task->source, "a call of pawl.code", rules);
 }
 
@@ -194,8 +194,8 @@ static enum pawl_error clean_up_read(struct compile *compile, struct bytes node,
     return PAWL_OK;
 }
 
-/* The document of every function has `defaults: safe`, which selects the engine's rules. This
- * argument records that the function has also chosen the safe rules of its SDK. */
+/* Up to 0.8.0, the safe rules of an SDK were an option. This argument records that a function has
+ * them, so that no worker replays a version under other rules. */
 static enum pawl_error defaults_read(struct compile *compile, struct bytes node)
 {
     struct bytes text;

@@ -71,7 +71,8 @@ static void settlement_check(struct sim *sim, uint64_t index, const struct journ
 
 void silent_workers_follow(struct sim *sim, uint64_t index, const struct journal_event *event)
 {
-    if (settles_for_worker(event))
+    /* A restore reads the log again, and the books then lack what the workers did. */
+    if (settles_for_worker(event) && !sim->restoration.is_done)
         settlement_check(sim, index, event);
 
     for (uint32_t i = 0; i < SIM_HOSTS_MAX && event->kind == EV_STEP_HANDED_OUT; i++)
