@@ -55,7 +55,6 @@ struct id128 command_subject(const struct command *command)
     case CMD_UNDEPLOY:
     case CMD_RECEIPT:
     case CMD_SERVE_RECORD:
-    case CMD_DEFAULTS:
     case CMD_CREDENTIAL:
     case CMD_REVOKE:
     case CMD_RETAIN:
@@ -151,8 +150,6 @@ static enum pawl_error command_decide(struct decide *decide)
     case CMD_SERVE_RECORD:
         return decide->command->verb == VERB_SERVE ? wf_login_record(decide)
                                                    : wf_serve_record(decide);
-    case CMD_DEFAULTS:
-        return wf_defaults(decide);
     case CMD_QUOTA:
         return wf_allot(decide);
     case CMD_CENSUS:

@@ -47,14 +47,6 @@ enum pawl_error serve_record_ask(struct pawl *pawl, uint64_t version, struct byt
     return question_wait(pawl, &question, answer_out, diag);
 }
 
-enum pawl_error defaults_require_ask(struct pawl *pawl, bool are_required, struct pawl_diag *diag)
-{
-    const struct msg_defaults message = {.are_required = are_required};
-    const struct question question = {
-        .kind = REQUEST_DEFAULTS, .message = &message, .timeout_ms = pawl->timeout_ms};
-    return question_wait(pawl, &question, NULL, diag);
-}
-
 enum pawl_error login_record_ask(struct pawl *pawl, const struct msg_serve_record *record,
                                  struct pawl_answer **answer_out, struct pawl_diag *diag)
 {

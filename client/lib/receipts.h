@@ -31,9 +31,6 @@ enum pawl_error serve_record_ask(struct pawl *pawl, uint64_t version, struct byt
 enum pawl_error credential_extend_ask(struct pawl *pawl, const struct pawl_credential *credential,
                                       struct pawl_diag *diag);
 
-/* Sets whether the cluster requires `defaults: safe`. */
-enum pawl_error defaults_require_ask(struct pawl *pawl, bool are_required, struct pawl_diag *diag);
-
 /* Suspends or resumes all retention rules of a namespace. Answer: as of pawl_retention. */
 enum pawl_error retention_suspend_ask(struct pawl *pawl, const char *namespace_name, bool suspends,
                                       struct pawl_answer **answer_out, struct pawl_diag *diag);

@@ -75,7 +75,6 @@ test('the order saga is built by dragging, tested, deployed, broken and repaired
 }) => {
   await openPlainTasks(page, 'shop');
   await fill(page, { Name: 'designed' });
-  await expect(page.getByLabel('Safe defaults')).toBeChecked();
 
   await test.step('build', async () => {
     await palette(page, 'Advanced').click();
@@ -352,7 +351,7 @@ test('forms set gather, record, attributes and a human task', async ({ page }) =
     page,
     `document: { dsl: '1.0.3', namespace: shop, name: forms, version: '1.0.0' }
 do:
-  - collect: { listen: { to: { one: { with: { type: edit } } } } }
+  - collect: { listen: { to: { one: { with: { type: edit }, correlate: {} } } } }
   - mark: { call: pawl.attributes, with: { stage: new } }
   - approve: { call: pawl.human, with: { title: Approve, users: [ clerk ] } }
   - notify: { call: mail.office, with: { to: a@example.com } }

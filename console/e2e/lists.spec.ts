@@ -11,7 +11,8 @@ async function populate(cluster: Cluster, namespace: string, count: number) {
   const post = (path: string, body: unknown) =>
     cluster.api('POST', `/v1/namespaces/${namespace}/${path}`, body);
   const source = `
-document: { dsl: '1.0.3', namespace: ${namespace}, name: parcel, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: ${namespace}, name: parcel, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - check:
       if: .bad == true

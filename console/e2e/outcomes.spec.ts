@@ -38,7 +38,7 @@ async function startAndHold(cluster: Cluster, definition: string, type: string) 
 
 test('an operator decides about a step whose outcome is unknown', async ({ page, cluster }) => {
   const charge = 'charge: {call: charge, metadata: {pawl: {compensate: {call: refund}}}}';
-  await deploy(cluster, 'pay', 'defaults: safe', charge);
+  await deploy(cluster, 'pay', '', charge);
   const key = await startAndHold(cluster, 'pay', 'charge');
   await page.goto(workflowUrl('outcomes', 'pay'));
   await openAction(page, 'Cancel workflow');
@@ -71,10 +71,11 @@ test('the overview leads to a finished run with an unknown outcome', async ({ pa
 });
 
 test('a retry repeats the work of a child only with consent', async ({ page, cluster }) => {
-  await deploy(cluster, 'child', '', 'mail: {call: mail}');
+  await deploy(cluster, 'child', 'defaults: standard', 'mail: {call: mail}');
   const branches = `child: {run: {workflow: {namespace: outcomes, name: child, version: 1.0.0}}},
-    check: {listen: {to: {one: {with: {type: go}}}}, output: {as: '$context.ok // error("no")'}}`;
-  await deploy(cluster, 'parent', '', `both: {fork: {branches: [${branches}]}}`);
+    check: {listen: {to: {one: {with: {type: go}, correlate: {}}}},
+           output: {as: '$context.ok // error("no")'}}`;
+  await deploy(cluster, 'parent', 'defaults: standard', `both: {fork: {branches: [${branches}]}}`);
   const key = await startAndHold(cluster, 'parent', 'mail');
   await cluster.api('POST', `${API}/workflows/parent/signals`, { type: 'go' });
   await page.goto(workflowUrl('outcomes', 'parent'));
@@ -89,7 +90,7 @@ test('a retry repeats the work of a child only with consent', async ({ page, clu
 });
 
 test('an operator settles the step of a finished run', async ({ page, cluster }) => {
-  await deploy(cluster, 'wire', '', 'wire: {call: wire}');
+  await deploy(cluster, 'wire', 'defaults: standard', 'wire: {call: wire}');
   const key = await startAndHold(cluster, 'wire', 'wire');
   await cluster.api('POST', `${API}/workflows/wire/terminate`, {});
   await page.goto(workflowUrl('outcomes', 'wire'));
@@ -103,7 +104,7 @@ test('an operator settles the step of a finished run', async ({ page, cluster })
 });
 
 test('an incident shows its effect, and only repairs that can work', async ({ page, cluster }) => {
-  await deploy(cluster, 'payout', 'defaults: safe', 'transfer: {call: transfer}');
+  await deploy(cluster, 'payout', '', 'transfer: {call: transfer}');
   const { worker, step } = await startAndTake(cluster, 'payout', 'transfer');
   const detail = 'no response arrived\n  at send (bank.js:7)\n  at transfer (payout.js:21)';
   const error = { type: 'outcome-unknown', effect: 'unknown', retryable: false, detail };
@@ -131,7 +132,7 @@ test('an incident shows its effect, and only repairs that can work', async ({ pa
 
 test('a late report settles its step', async ({ page, cluster }) => {
   const task = 'late: {call: late, metadata: {pawl: {atMostOnce: true}}}';
-  await deploy(cluster, 'late', 'defaults: safe', task);
+  await deploy(cluster, 'late', '', task);
   const { worker, step } = await startAndTake(cluster, 'late', 'late');
   await cluster.api('POST', `${worker}/leave`, { sequence: 2, started: [step?.fence] });
   await page.goto(workflowUrl('outcomes', 'late'));
@@ -202,7 +203,7 @@ test('Resolve all offers the groups, and retries no unknown outcome', async ({
   page,
   cluster,
 }, info) => {
-  await deploy(cluster, 'bulk', 'defaults: safe', 'send: {call: bulk}');
+  await deploy(cluster, 'bulk', '', 'send: {call: bulk}');
   const refusal = { type: 'https://example.com/errors/refused', effect: 'none' };
   const unknown = { type: 'https://pawl.dev/errors/outcome-unknown', effect: 'unknown' };
   const errors = [

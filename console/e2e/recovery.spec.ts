@@ -6,8 +6,8 @@ import { button, openAction, submit, task, workflowUrl } from './support/pages';
 const definition = `
 document: { dsl: '1.0.3', namespace: recovery, name: relay, version: '1.0.0' }
 do:
-  - one: { listen: { to: { one: { with: { type: next } } } } }
-  - two: { listen: { to: { one: { with: { type: next } } } } }
+  - one: { listen: { to: { one: { with: { type: next }, correlate: {} } } } }
+  - two: { listen: { to: { one: { with: { type: next }, correlate: {} } } } }
   - three: { wait: P1D }
   - four: { wait: P1D }
   - five: { wait: P1D }

@@ -4,7 +4,7 @@ import type { Cluster } from './support/cluster';
 import { button, expectStatus, openAction, submit, task, why, workflowUrl } from './support/pages';
 
 const API = '/v1/namespaces/repairs';
-const LISTEN = '{ listen: { to: { one: { with: { type: decided } } } } }';
+const LISTEN = '{ listen: { to: { one: { with: { type: decided }, correlate: {} } } } }';
 
 const deploy = (cluster: Cluster, name: string, rest: string, version = '1.0.0') =>
   cluster.api(

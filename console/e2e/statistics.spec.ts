@@ -9,7 +9,8 @@ interface Report {
 }
 
 const quote = (version: string) => `
-document: { dsl: '1.0.3', namespace: measure, name: quote, version: '${version}' }
+document: { dsl: '1.0.3', namespace: measure, name: quote, version: '${version}',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - size:
       switch:
@@ -127,7 +128,8 @@ test('inexact figures are marked, times add up, and each figure downloads', asyn
 });
 
 const EXPENSE = `
-document: { dsl: '1.0.3', namespace: waiting, name: expense, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: waiting, name: expense, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - check: { set: { ok: true } }
   - cooling: { wait: PT0.3S }

@@ -18,7 +18,9 @@ test('a workflow is started from a form, fails and is repaired @first', async ({
 }) => {
   const definitions = '/v1/namespaces/shop/definitions';
   const { source } = await cluster.api<Schemas['Definition']>('GET', `${definitions}/refund`);
-  const failing = source?.replace('name: refund', 'name: credit').replace('defaults: safe', '');
+  const failing = source
+    ?.replace('name: refund', 'name: credit')
+    .replace('    pawl:\n', '    pawl:\n      defaults: standard\n');
   await cluster.api('POST', definitions, failing);
   await page.goto('/n/shop/definitions');
   await button(page, 'Start credit').click();
@@ -112,7 +114,8 @@ test('an approval is sent from a form, and its incident is resolved by cause @fi
 });
 
 const saga = (version: string, second: string) => `
-document: { dsl: '1.0.3', namespace: control, name: saga, version: '${version}' }
+document: { dsl: '1.0.3', namespace: control, name: saga, version: '${version}',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - first: { wait: P1D }
   - ${second}: { call: nobody.serves, with: { id: '\${ $workflow.input.id }', note: old } }
@@ -166,7 +169,8 @@ test('a long history is loaded completely, and only its visible rows are rendere
   cluster,
 }) => {
   const loop = `
-document: { dsl: '1.0.3', namespace: control, name: loop, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: control, name: loop, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - each: { for: { in: '[range(12000)]' }, do: [{ count: { set: { done: true } } }] }
 `;
@@ -247,10 +251,11 @@ test('markup in IDs, payloads, errors and task names stays text @first', async (
 const COUNTER = `
 document: { dsl: '1.0.3', namespace: signals, name: counter, version: '1.0.0' }
 do:
-  - asked: { listen: { to: { one: { with: { type: ask } } } }, export: { as: '.[0]' } }
+  - asked: { listen: { to: { one: { with: { type: ask }, correlate: {} } } },
+           export: { as: '.[0]' } }
   - busy: { wait: P1D }
   - answer: { call: pawl.reply, with: { double: '\${ $context.n * 2 }' } }
-  - last: { listen: { to: { one: { with: { type: ask } } } } }
+  - last: { listen: { to: { one: { with: { type: ask }, correlate: {} } } } }
 `;
 
 test('a signal waits for its reply, or starts a run @first', async ({ page, cluster }) => {

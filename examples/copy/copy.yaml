@@ -7,7 +7,6 @@ document:
   title: A nightly copy between two databases
   metadata:
     pawl:
-      defaults: safe
       schedule: { timeZone: Europe/Berlin, overlap: skip, catchUp: PT6H }
 schedule: { cron: '0 3 * * *' }
 do:

@@ -7,7 +7,6 @@ document:
   title: Order equipment
   metadata:
     pawl:
-      defaults: safe
       onSet:
         - "$context.request as $old | if .request == $old then . else . + {request:
           (.request | $old + .)} end"

@@ -5,7 +5,6 @@ document:
   name: expense
   version: '1.0.0'
   title: An expense claim with a human task
-  metadata: { pawl: { defaults: safe } }
 input:
   schema:
     document:

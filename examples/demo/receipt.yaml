@@ -5,7 +5,6 @@ document:
   name: receipt
   version: '1.0.0'
   title: A receipt by mail
-  metadata: { pawl: { defaults: safe } }
 do:
   - send:
       call: mail.send

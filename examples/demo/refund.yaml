@@ -7,7 +7,6 @@ document:
   title: A refund with an approval
   metadata:
     pawl:
-      defaults: safe
       attributes: { customer: '${ .customer }', amount: '${ .amount }' }
 input:
   schema:

@@ -5,7 +5,7 @@ document:
   name: restock
   version: '1.0.0'
   title: A scheduled stock count
-  metadata: { pawl: { defaults: safe, schedule: { overlap: skip } } }
+  metadata: { pawl: { schedule: { overlap: skip } } }
 schedule: { every: { minutes: 1 } }
 do:
   - count:

@@ -5,7 +5,6 @@ document:
   name: document
   version: '1.0.0'
   title: A document read by a program in a container
-  metadata: { pawl: { defaults: safe } }
 input:
   schema:
     document:

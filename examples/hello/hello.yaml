@@ -3,7 +3,6 @@ document:
   namespace: default
   name: hello
   version: '1.0.0'
-  metadata: { pawl: { defaults: safe } }
 do:
   - greet:
       call: greet

@@ -1,5 +1,3 @@
-defaults: safe
-
 namespaces:
   default: {}
 

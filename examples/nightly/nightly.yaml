@@ -8,7 +8,6 @@ document:
   title: A nightly extract over many files
   metadata:
     pawl:
-      defaults: safe
       schedule:
         timeZone: Europe/Berlin
         overlap: skip

@@ -6,7 +6,6 @@ document:
   name: order
   version: '1.0.0'
   title: An order, from the stock to the door
-  metadata: { pawl: { defaults: safe } }
 use:
   retries:
     quick:

@@ -1,6 +1,5 @@
 # An agent with two tools, a budget, and an approval that the model cannot skip.
-document: { dsl: '1.0.3', namespace: patterns, name: agent, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: patterns, name: agent, version: '1.0.0' }
 input:
   schema:
     document:

@@ -1,6 +1,5 @@
 # Approval with a reminder and an escalation.
-document: { dsl: '1.0.3', namespace: patterns, name: approval, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: patterns, name: approval, version: '1.0.0' }
 do:
   - ask:
       try:

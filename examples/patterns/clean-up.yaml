@@ -1,6 +1,6 @@
 # Deletes a temporary machine after success, after a failure and after a cancellation.
 document: { dsl: '1.0.3', namespace: patterns, name: clean-up, version: '1.0.0',
-            metadata: { pawl: { defaults: safe, onFault: compensate } } }
+            metadata: { pawl: { onFault: compensate } } }
 do:
   - create:
       call: vm.create

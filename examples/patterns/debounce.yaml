@@ -1,6 +1,5 @@
 # Synchronises a customer once after a burst of changes.
-document: { dsl: '1.0.3', namespace: patterns, name: debounce, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: patterns, name: debounce, version: '1.0.0' }
 do:
   - changes:
       listen: { to: { any: [ { with: { type: customer.changed } } ] } }

@@ -1,7 +1,6 @@
 # An account as a long-lived entity. Send it deposits with: wf signal ID deposited --start entity
 # A run holds the balance, and stores it after a day without deposits; the next signal reloads it.
-document: { dsl: '1.0.3', namespace: patterns, name: entity, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: patterns, name: entity, version: '1.0.0' }
 do:
   - load:
       call: ledger.load

@@ -1,6 +1,5 @@
 # Splits a large job into pages, each with a history of its own. A cancel reaches every child.
-document: { dsl: '1.0.3', namespace: patterns, name: fan-out-to-children, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: patterns, name: fan-out-to-children, version: '1.0.0' }
 do:
   - pages:
       for: { each: offset, in: '[range(0; .count; 1000)]' }

@@ -1,6 +1,5 @@
 # Bills many orders concurrently, and reports the ones that failed.
-document: { dsl: '1.0.3', namespace: patterns, name: fan-out, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: patterns, name: fan-out, version: '1.0.0' }
 do:
   - bill:
       for: { each: order, in: .orders }

@@ -1,6 +1,5 @@
 # Reads a list page by page, and stores each page before it asks for the next.
-document: { dsl: '1.0.3', namespace: patterns, name: pagination, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: patterns, name: pagination, version: '1.0.0' }
 do:
   - fetch:
       call: crm.list

@@ -1,6 +1,5 @@
 # Asks for the state of a job every 30 seconds, for at most an hour.
-document: { dsl: '1.0.3', namespace: patterns, name: polling, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: patterns, name: polling, version: '1.0.0' }
 do:
   - submit: { call: job.submit, export: { as: '{ job: .id }' } }
   - poll:

@@ -1,6 +1,5 @@
 # Sends a reminder each day until an invoice is paid or its deadline has come.
-document: { dsl: '1.0.3', namespace: patterns, name: reminders, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: patterns, name: reminders, version: '1.0.0' }
 do:
   - race:
       fork:

@@ -1,6 +1,5 @@
 # An order that tells its caller whether it could be cancelled: wf signal ID cancel --reply
-document: { dsl: '1.0.3', namespace: patterns, name: request-reply, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: patterns, name: request-reply, version: '1.0.0' }
 do:
   - next:
       listen:

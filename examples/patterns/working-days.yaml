@@ -1,6 +1,5 @@
 # Calls a customer at 09:00 in Berlin on the next working day.
-document: { dsl: '1.0.3', namespace: patterns, name: working-days, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: patterns, name: working-days, version: '1.0.0' }
 do:
   - morning:
       wait: >-

@@ -4,7 +4,6 @@ document:
   name: order
   version: '1.0.0'
   summary: Wait three days for the payment of an order.
-  metadata: { pawl: { defaults: safe } }
 do:
   - payment:
       try:

@@ -4,7 +4,6 @@ document:
   namespace: pipeline
   name: order
   version: '1.0.0'
-  metadata: { pawl: { defaults: safe } }
 do:
   - fulfil:
       try:

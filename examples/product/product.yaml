@@ -6,7 +6,7 @@ document:
   name: product
   version: '1.0.0'
   title: A product page out of several services
-  metadata: { pawl: { defaults: safe, onFault: compensate } } # fail instead of an incident
+  metadata: { pawl: { onFault: compensate } } # fail instead of an incident
 use:
   timeouts:
     soon: { after: PT1.5S }

@@ -8,7 +8,6 @@ document:
   version: '1.3.0'
   metadata:
     pawl:
-      defaults: safe
       limits:
         payment.charge: { breaker: { failures: 3, wait: 2s } }
       # The services' types are generated from these schemas; see README.md.

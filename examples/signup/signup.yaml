@@ -5,7 +5,7 @@ document:
   name: signup
   version: '1.0.0'
   title: A sign-up that waits for an approval
-  metadata: { pawl: { defaults: safe, attributes: { email: '${ .email }' } } }
+  metadata: { pawl: { attributes: { email: '${ .email }' } } }
 do:
   - ask:
       call: mail.send

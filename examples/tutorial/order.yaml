@@ -3,7 +3,6 @@ document:
   namespace: default
   name: order
   version: '1.0.0'
-  metadata: { pawl: { defaults: safe } }
 do:
   - reserve:
       call: reserve

@@ -89,10 +89,6 @@ static enum pawl_error stored_value_decode(const struct msg_request *request, st
         out->kind = CMD_QUOTA;
         return codec_decode(&schema_quota, request->body, arena, &out->quota, NULL);
     }
-    if (request->kind == REQUEST_DEFAULTS) {
-        out->kind = CMD_DEFAULTS;
-        return codec_decode(&schema_defaults, request->body, arena, &out->defaults, NULL);
-    }
     out->kind = CMD_SERVE_RECORD;
     return codec_decode(&schema_serve, request->body, arena, &out->serve_record, NULL);
 }
@@ -170,7 +166,6 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
     case REQUEST_RECEIPT:
     case REQUEST_SERVE_RECORD:
     case REQUEST_LOGIN_RECORD:
-    case REQUEST_DEFAULTS:
     case REQUEST_QUOTA:
         return stored_value_decode(request, arena, out);
     case REQUEST_RETENTION_SET:

@@ -172,27 +172,10 @@ static enum pawl_error token_ensure(struct dev *dev, struct pawl *first)
                                                       .node_count = formation->member_count});
 }
 
-/* Waits until the cluster has formed and reached its version. */
-static enum pawl_error defaults_require(struct dev *dev, struct pawl *first)
-{
-    for (uint32_t waited_ms = 0;; waited_ms += LOOK_MS) {
-        const enum pawl_error error = defaults_require_ask(first, true, &dev->diag);
-        const bool is_early = error == PAWL_E_NOT_BOOTSTRAPPED || error == PAWL_E_VERSION;
-        if (!is_early || waited_ms >= PATIENCE_MS)
-            return error;
-        TRY(parts_tick(dev));
-        pause_ms(LOOK_MS);
-    }
-}
-
 static enum pawl_error credentials_ensure(struct dev *dev, struct pawl *first)
 {
     const char *group = dev->arguments->values[OPTION_DEMO] != NULL ? DEV_DEMO_GROUP : NULL;
     TRY(token_ensure(dev, first));
-
-    /* Only a credential that is created afterwards selects the standard names. */
-    if (config_requires_defaults(&dev->machine.plan->config))
-        TRY(defaults_require(dev, first));
     return credential_ensure(
         dev, first, dev->place.line.secret,
         (struct pawl_credential){.name = credential_name,

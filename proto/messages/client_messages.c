@@ -418,12 +418,6 @@ static const struct field serve_record_fields[] = {
 const struct schema schema_serve =
     SCHEMA("serve record", struct msg_serve_record, serve_record_fields);
 
-static const struct field defaults_fields[] = {
-    FIELD(struct msg_defaults, are_required, 1, FIELD_BOOL,
-          .meaning = "new deployments need safe defaults"),
-};
-const struct schema schema_defaults = SCHEMA("defaults", struct msg_defaults, defaults_fields);
-
 static const struct field batch_fields[] = {
     FIELD(struct msg_batch, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "empty: default; of BATCHES: all"),

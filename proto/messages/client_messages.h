@@ -443,12 +443,6 @@ struct msg_serve_record {
 };
 extern const struct schema schema_serve;
 
-/* Sets whether the cluster requires `defaults: safe` of new deployments. */
-struct msg_defaults {
-    bool are_required;
-};
-extern const struct schema schema_defaults;
-
 /* One thing that is asked of many runs, one after the other. */
 enum batch_act {
     BATCH_BEGIN = 1,

@@ -47,7 +47,7 @@
     /* For pawl serve. The first answers with {version, value}, the second like CREDENTIAL. */     \
     X(DECIDED, SERVE_RECORD, 170, &schema_serve, RANDOM, ADMIN)                                    \
     X(DECIDED, CREDENTIAL_EXTEND, 171, &schema_credential, RANDOM, ADMIN)                          \
-    X(DECIDED, DEFAULTS, 173, &schema_defaults, RANDOM, ADMIN) /* {} */                            \
+    /* 173 was the requirement of safe defaults, up to 0.8.0. */                                   \
     /* For connectors. It answers with {version, ageMs, value}. */                                 \
     X(DECIDED, LOGIN_RECORD, 172, &schema_serve, RANDOM, SERVE)                                    \
     /* RETENTION_SET with `keep_failed_s`, a field that an older node would skip. */               \

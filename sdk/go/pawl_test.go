@@ -52,7 +52,8 @@ func wantCode(t *testing.T, err error, code string) *pawl.Error {
 }
 
 func deploy(client *pawl.Client, name, tasks string) {
-	const format = "document: {dsl: '1.0.3', namespace: default, name: %s, version: '1.0.0'}\ndo: [%s]"
+	const format = "document: {dsl: '1.0.3', namespace: default, name: %s, version: '1.0.0', " +
+		"metadata: {pawl: {defaults: standard}}}\ndo: [%s]"
 	must(client.Deploy(ctx, []byte(fmt.Sprintf(format, name, tasks))))
 }
 

@@ -20,7 +20,8 @@ pytestmark = [pytest.mark.integration, pytest.mark.slow,
 
 # The script needs the supervisor for chmod, and a new sandbox once /etc/passwd is replaced.
 SORT = """
-document: {dsl: '1.0.3', namespace: lab, name: sort, version: '1.0.0'}
+document: {dsl: '1.0.3', namespace: lab, name: sort, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - sort:
       run:

@@ -24,7 +24,8 @@ static const char *const definitions[] = {
     HEAD("a") "schedule: { every: PT1H }\n"
               "do: [ { both: { fork: { branches: [ { work: { call: a.work } },"
               " { nap: { wait: PT5S } },"
-              " { hear: { listen: { to: { one: { with: { type: a }, correlate: {} } } } } } ] } } } ]",
+              " { hear: { listen: { to: { one: { with: { type: a }, correlate: {} } } } } } ] } } "
+              "} ]",
     HEAD("b") "do: [ { work: { call: a.work } }, { fail: { set: '${ error }' } } ]"};
 
 static const char new_definition[] = HEAD("c") "do: [ { work: { call: a.work } } ]";

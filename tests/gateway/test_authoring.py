@@ -25,7 +25,8 @@ ROUTES = {
 
 
 def definition(tasks, name='sample'):
-    header = f"document: {{dsl: '1.0.3', namespace: shop, name: {name}, version: '1.0.0'}}"
+    header = f"document: {{dsl: '1.0.3', namespace: shop, name: {name}, version: '1.0.0', " \
+             f"metadata: {{pawl: {{defaults: standard}}}}}}"
     return f'{header}\ndo:\n{tasks}\n'
 
 
@@ -90,8 +91,8 @@ input:
 
 def check_data_flow(gateway):
     result = ask(gateway, 'lint', {'source': EXPENSE})
-    unsafe, finding = result['findings']
-    assert result['valid'] and unsafe['reason'] == 'missing-safe-defaults'
+    [finding] = result['findings']
+    assert result['valid']
     assert finding['severity'] == 'warning'
     assert (finding['code'], finding['line']) == ('replaced-data', 8)
 
@@ -154,7 +155,7 @@ def check_scenario(gateway):
     assert (result['status'], result['error']['status']) == ('failed', 400)
     assert result['emitted'] == ['order.paid']
 
-    source = definition('- hear: {listen: {to: {one: {with: {type: never}}}}}')
+    source = definition('- hear: {listen: {to: {one: {with: {type: never}, correlate: {}}}}}')
     (result,) = ask(gateway, 'test', {'source': source})['results']
     assert result['status'] == 'blocked'
     assert 'never' in result['message']

@@ -107,7 +107,8 @@ def check_each_call_has_its_own_trace_and_wait(test: Any, gateway: Any) -> None:
 def test_one_request_serves_the_workers_of_several_namespaces(test: Any) -> None:
     test.cluster(1, worker_lease='10m').form()
     gateway, worker = Gateway(test).start(), f'workers/{uuid.uuid4()}'
-    document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': 'job', 'version': '1.0.0'}
+    document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': 'job', 'version': '1.0.0',
+                'metadata': {'pawl': {'defaults': 'standard'}}}
     gateway.post(f'{SHOP}/definitions', {'document': document, 'do': [{'a': {'call': 'work'}}]})
 
     def polling(namespace: str, sequence: int, **members: Any) -> dict[str, Any]:

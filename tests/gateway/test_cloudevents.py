@@ -14,7 +14,8 @@ COLLECT = '''document: {dsl: 1.0.3, namespace: shop, name: collect, version: 1.0
 do:
   - hear:
       listen:
-        to: {any: [with: {type: ping}], until: {one: {with: {type: end}}}}
+        to: {any: [{with: {type: ping}, correlate: {}}], until: {one: {with: {type: end},
+            correlate: {}}}}
         read: envelope
 '''
 EVENTS = [{'type': 'ping', 'source': '/till', **event} for event in (

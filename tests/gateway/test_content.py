@@ -11,7 +11,7 @@ from gateway import use_gateway
 
 HEAD = "document: { dsl: '1.0.3', namespace: shop, name: %s, version: '1.0.0' }\n"
 ECHO = HEAD % 'echo' + '''do:
-  - hear: { listen: { to: { one: { with: { type: ping } } }, read: envelope } }
+  - hear: { listen: { to: { one: { with: { type: ping }, correlate: {} } }, read: envelope } }
 '''
 FORM = {'Content-Type': 'application/x-www-form-urlencoded'}
 

@@ -14,7 +14,7 @@ UNDO = {'compensate': {'call': 'file.drop'}, 'compensateOn': ['completed', 'unkn
 
 def deploy(api, name, *tasks, version='1.0.0'):
     document = {'dsl': '1.0.3', 'namespace': api.gateway.test.shop, 'name': name,
-                'version': version}
+                'version': version, 'metadata': {'pawl': {'defaults': 'standard'}}}
     api.deploy(json.dumps({'document': document, 'do': list(tasks)}))
 
 
@@ -128,7 +128,8 @@ def ending(api, worker):
     assert rejection(api, key, 409) == 'STALE'
 
     deploy(api, 'race', {'race': {'fork': {'compete': True, 'branches': [
-        {'scan': SCAN}, {'stop': {'listen': {'to': {'one': {'with': {'type': 'stop'}}}}}}]}}})
+        {'scan': SCAN}, {'stop': {'listen': {'to': {'one': {'with': {'type': 'stop'},
+            'correlate': {}}}}}}]}}})
     api.start('race', 'race')
     key = worker.detach()
     api.signalWorkflow({'type': 'stop'}, workflowId='race')

@@ -26,7 +26,7 @@ START = {'input': 'start'}
 def deploy(test):
     test.pawl_ok('def', 'deploy', *(test.write(f'{name}.json', json.dumps({
         'document': {'dsl': '1.0.3', 'namespace': 'shop', 'name': name, 'version': '1.0.0',
-                     'metadata': {'pawl': {'defaults': 'safe'}} if name == 'chat' else {}},
+                     'metadata': {} if name == 'chat' else {'pawl': {'defaults': 'standard'}}},
         'do': tasks})) for name, tasks in TASKS.items()))
 
 

@@ -7,7 +7,8 @@ from cluster import wait_until
 from gateway import use_gateway
 
 PAGE = """
-document: {dsl: 1.0.3, namespace: default, name: page, version: 1.0.0}
+document: {dsl: 1.0.3, namespace: default, name: page, version: 1.0.0,
+  metadata: {pawl: {defaults: standard}}}
 do:
 - each:
     for: {in: '[range(3)]'}

@@ -7,7 +7,8 @@ from cluster import wait_until
 from contract import Api
 from gateway import use_gateway
 
-HEAD = "document: {dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0'}\n"
+HEAD = "document: {dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0', " \
+       "metadata: {pawl: {defaults: standard}}}\n"
 BRANCHES = """
 do:
   - check:

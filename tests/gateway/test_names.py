@@ -12,7 +12,8 @@ from gateway import Gateway
 # A user's data that looks like the cluster's own.
 DATA = {'says': 'asked-for', 'endedAt': None, 'by': 7, 'event': 'undo-failed', 'freeBytes': 2048,
         'fault': {'because': 'free', 'index': 3}, 'wide': '語' * 200}
-SAGA = '''document: { dsl: '1.0.3', namespace: shop, name: saga, version: '1.0.0' }
+SAGA = '''document: { dsl: '1.0.3', namespace: shop, name: saga, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - book: { call: book, metadata: { pawl: { compensate: { call: release } } } }
   - pay: { call: pay }

@@ -16,7 +16,8 @@ def test_only_unsettled_work_reaches_the_alerts_and_survives_a_release(test: Any
     node = test.watched(1, worker_lease='10m').form().leader()
     api = Api(Gateway(test).start())
     for name, task in TASKS.items():
-        api.deploy(f'document: {{dsl: 1.0.3, namespace: shop, name: {name}, version: 1.0.0}}\n'
+        api.deploy(f'document: {{dsl: 1.0.3, namespace: shop, name: {name}, version: 1.0.0, '
+                   f'metadata: {{pawl: {{defaults: standard}}}}}}\n'
                    f'do: [a: {{{task}}}]')
         api.start(name, name)
         worker = Worker(api, 'ask')

@@ -167,7 +167,8 @@ def test_the_recipe_of_the_guide_charges_once_despite_a_mistyped_key(shop):
 
 
 PARENT = """
-document: {dsl: 1.0.3, namespace: shop, name: order, version: VERSION}
+document: {dsl: 1.0.3, namespace: shop, name: order, version: VERSION,
+  metadata: {pawl: {defaults: standard}}}
 do:
 - pay: {run: {workflow: {namespace: shop, name: payment, version: 1.0.0, input: {n: '${ .n }'}}}}
 """
@@ -230,7 +231,8 @@ def test_the_commands_that_why_prints_repair_a_try_and_a_refund(shop):
         shop.run(line.split('pawl ', 1)[1].replace('JSON', '{}'))
 
     shop.open("""
-document: {dsl: 1.0.3, namespace: shop, name: order, version: VERSION}
+document: {dsl: 1.0.3, namespace: shop, name: order, version: VERSION,
+  metadata: {pawl: {defaults: standard}}}
 do:
 - pay:
     try:

@@ -22,7 +22,7 @@ document:
   namespace: shop
   name: trip
   version: '1.0.0'
-  metadata: { pawl: { attributes: { customer: '${ .customer }' } } }
+  metadata: { pawl: { defaults: standard, attributes: { customer: '${ .customer }' } } }
 timeout: { after: PT1H }
 do:
   - book:
@@ -31,9 +31,10 @@ do:
       export: { as: '{ room: .room }' }
       metadata: { pawl: { compensate: { call: room.cancel, with: { room: '${ $output.room }' } } } }
   - charge: { call: card.charge, with: { amount: 20 } }
-  - approval: { listen: { to: { one: { with: { type: approved } } } } }
+  - approval: { listen: { to: { one: { with: { type: approved }, correlate: {} } } } }
 '''
-FAMILY = '''document: { dsl: '1.0.3', namespace: shop, name: family, version: '1.0.0' }
+FAMILY = '''document: { dsl: '1.0.3', namespace: shop, name: family, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - both:
       fork:
@@ -41,10 +42,12 @@ do:
           - child: { run: { workflow: { namespace: shop, name: hold, version: '1.0.0' } } }
           - rest: { wait: PT1H }
 '''
-ECHO = '''document: { dsl: '1.0.3', namespace: shop, name: echo, version: '1.0.0' }
+ECHO = '''document: { dsl: '1.0.3', namespace: shop, name: echo, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do: [rest: { wait: PT0.001S }]
 '''
-REPORT = '''document: { dsl: '1.0.3', namespace: shop, name: report, version: '1.0.0' }
+REPORT = '''document: { dsl: '1.0.3', namespace: shop, name: report, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 schedule: { cron: '0 6 1 1 *' }
 do:
   - fetch: { call: http, with: { method: get, endpoint: 'https://example.com/report' } }
@@ -213,7 +216,8 @@ def control_a_parent(api, by):
 
 
 def explain_a_batch_loop(api):
-    source = '''document: { dsl: '1.0.3', namespace: shop, name: loop, version: '1.0.0' }
+    source = '''document: { dsl: '1.0.3', namespace: shop, name: loop, version: '1.0.0',
+      metadata: {pawl: {defaults: standard}}}
 do:
   - wide: { set: '${ [range(20000) | { (tostring): 1 }] }' }
   - all:
@@ -291,7 +295,8 @@ def replace_and_delete_a_failed_trip(api):
 def renew_a_compensation(api):
     for number in (1, 2):
         api.deploy(f"""
-            document: {{dsl: 1.0.3, namespace: shop, name: hire, version: {number}.0.0}}
+            document: {{dsl: 1.0.3, namespace: shop, name: hire, version: {number}.0.0,
+              metadata: {{pawl: {{defaults: standard}}}}}}
             do:
             - hire: {{call: hire, metadata: {{pawl: {{compensate: {{call: return{number}}}}}}}}}
             - use: {{wait: P1D}}
@@ -307,7 +312,8 @@ def renew_a_compensation(api):
 def follow_a_migrated_step(api):
     for number, first in ((1, ''), (2, 'check: {set: {n: 1}},')):
         api.deploy(f"""
-            document: {{dsl: 1.0.3, namespace: shop, name: lend, version: {number}.0.0}}
+            document: {{dsl: 1.0.3, namespace: shop, name: lend, version: {number}.0.0,
+              metadata: {{pawl: {{defaults: standard}}}}}}
             do: [{first} lend: {{call: lend}}]
             """)
     before = api.listEvents(after='now')['next']
@@ -446,7 +452,8 @@ def fail_a_harmless_step(api):
 
 def leave_a_note(api):
     api.deploy("""
-        document: {dsl: 1.0.3, namespace: shop, name: quotes, version: 1.0.0}
+        document: {dsl: 1.0.3, namespace: shop, name: quotes, version: 1.0.0,
+          metadata: {pawl: {defaults: standard}}}
         do:
         - both:
             fork:
@@ -472,7 +479,8 @@ def leave_a_note(api):
 
 def delete_unsettled_runs(api):
     api.deploy("""
-        document: {dsl: 1.0.3, namespace: shop, name: lender, version: 1.0.0}
+        document: {dsl: 1.0.3, namespace: shop, name: lender, version: 1.0.0,
+          metadata: {pawl: {defaults: standard}}}
         do: [lend: {run: {workflow: {namespace: shop, name: doubt, version: 1.0.0}}}]
         """)
     for name in ('alone', 'in-a-batch'):
@@ -545,12 +553,13 @@ def search_and_batch(api):
 
 
 def signal_with_start_and_reply(api):
-    api.deploy('''document: { dsl: '1.0.3', namespace: shop, name: desk, version: '1.0.0' }
+    api.deploy('''document: { dsl: '1.0.3', namespace: shop, name: desk, version: '1.0.0',
+      metadata: {pawl: {defaults: standard}}}
 do:
-  - ask: { listen: { to: { one: { with: { type: asked } } } } }
-  - open: { listen: { to: { one: { with: { type: opened } } } } }
+  - ask: { listen: { to: { one: { with: { type: asked }, correlate: {} } } } }
+  - open: { listen: { to: { one: { with: { type: opened }, correlate: {} } } } }
   - answer: { call: pawl.reply }
-  - last: { listen: { to: { one: { with: { type: closed } } } } }
+  - last: { listen: { to: { one: { with: { type: closed }, correlate: {} } } } }
 ''')
     start = {'definition': 'desk', 'event': {'type': 'asked'}}
     assert api.signalWithStart(start, workflowId='desk')['started'] is True
@@ -770,7 +779,8 @@ def restore_paused(test, api, node):
 def warn_from_a_connector(test, api):
     connector = test.spawn('connect', test.words('connect', 'pawl.file.read', namespace='shop'),
                            test.environment | {'PAWL_FILES': test.directory})
-    api.deploy("document: {dsl: '1.0.3', namespace: shop, name: read, version: '1.0.0'}\n"
+    api.deploy("document: {dsl: '1.0.3', namespace: shop, name: read, version: '1.0.0', "
+               "metadata: {pawl: {defaults: standard}}}\n"
                "do: [read: {call: pawl.file.read, with: {file: '${ . }', format: json,"
                ' store: .rows}}]')
     before = api.listEvents(after='now')['next']
@@ -788,7 +798,8 @@ def warn_from_a_connector(test, api):
 def pass_a_file(api):
     reference = api.uploadFile(body=b'a receipt', name='receipt.txt')
     file = {'fileId': reference['$file'].partition('/')[2]}
-    api.deploy("document: {dsl: '1.0.3', namespace: shop, name: look, version: '1.0.0'}\n"
+    api.deploy("document: {dsl: '1.0.3', namespace: shop, name: look, version: '1.0.0', "
+               "metadata: {pawl: {defaults: standard}}}\n"
                "do: [ask: {call: pawl.human, with: {title: Look, groups: [all], show: '${ . }'}}]")
     api.start('look', 'look', {'receipt': reference})
     [task] = api.listHumanTasks(workflowId='look')['tasks']

@@ -22,7 +22,7 @@ DECLINED = {'type': 'validation', 'status': 400, 'title': 'declined'}
 METRIC = 'pawl_runs_with_unknown_outcomes_total'
 
 
-def deploy(api: Any, name: str, tasks: str, options: str = 'defaults: safe') -> None:
+def deploy(api: Any, name: str, tasks: str, options: str = '') -> None:
     api.deploy(f'document: {{dsl: 1.0.3, namespace: shop, name: {name}, version: 1.0.0,'
                f' metadata: {{pawl: {{{options}}}}}}}\ndo: [{tasks}]')
 
@@ -96,9 +96,9 @@ def test_the_commands_of_why_repair_each_effect(test: Any) -> None:
 def test_a_child_is_named_counted_once_and_repeated_only_on_request(test: Any) -> None:
     node = test.watched(1, worker_lease='10m').form().leader()
     api = Api(Gateway(test).start())
-    deploy(api, 'child', 'mail: {call: mail}', '')
+    deploy(api, 'child', 'mail: {call: mail}', 'defaults: standard')
     both = f'both: {{fork: {{branches: [{CHILD}, check: {{call: check}}]}}}}'
-    deploy(api, 'parent', both, '')
+    deploy(api, 'parent', both, 'defaults: standard')
     api.start('parent', 'p')
     silent = Worker(api, 'mail')
     mail = silent.take()
@@ -112,7 +112,8 @@ def test_a_child_is_named_counted_once_and_repeated_only_on_request(test: Any) -
 
     assert child in api.retryWorkflow({}, workflowId='p', status=409)['detail']
     api.retryWorkflow({'repeat': True, 'dryRun': True}, workflowId='p')
-    api.deploy('document: {dsl: 1.0.3, namespace: shop, name: parent, version: 2.0.0}\ndo: [' +
+    api.deploy('document: {dsl: 1.0.3, namespace: shop, name: parent, version: 2.0.0, '
+               'metadata: {pawl: {defaults: standard}}}\ndo: [' +
                both.replace('1.0.0', '1.0.0, input: {new: true}') + ']')
     migrate = ('migrate', 'p', '--to', '2.0.0', '--input', '{}', '--dry-run')
     assert '--repeat' in test.pawl('wf', *migrate, namespace='shop').err

@@ -12,7 +12,7 @@ do:
 - reserve: {call: reserve, metadata: {pawl: {compensate: {call: release}}}}
 - rest: {wait: P1D}
 - fail: {raise: {error: {type: runtime, status: 500}}}
-- deposit: {listen: {to: {one: {with: {type: deposited}}}}}
+- deposit: {listen: {to: {one: {with: {type: deposited}, correlate: {}}}}}
 - answer: {call: pawl.reply}
 """
 

@@ -9,7 +9,8 @@ from contract import Api
 from serving import SHOP, EventStream, open_shop
 
 WAIT = {'Prefer': 'wait=60'}
-HEAD = "document: {dsl: '1.0.3', namespace: shop, name: %s, version: '%s'}\n"
+HEAD = "document: {dsl: '1.0.3', namespace: shop, name: %s, version: '%s', " \
+       "metadata: {pawl: {defaults: standard}}}\n"
 YEARLY = """document: {dsl: '1.0.3', namespace: shop, name: yearly, version: '1.0.0',
            metadata: {pawl: {schedule: {overlap: skip}}}}
 schedule: {cron: '0 6 1 1 *'}

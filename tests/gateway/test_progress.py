@@ -5,7 +5,8 @@ from cluster import wait_until
 from gateway import Gateway
 
 DEFINITION = """
-document: { dsl: '1.0.3', namespace: shop, name: copy, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: copy, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - guard:
       try: [ { copy: { call: copy } } ]

@@ -49,7 +49,8 @@ WAITS = [
 
 
 def source(name, task, version='1.0.0', key='first'):
-    return (f'document: {{dsl: 1.0.3, namespace: default, name: {name}, version: {version}}}\n'
+    return (f'document: {{dsl: 1.0.3, namespace: default, name: {name}, version: {version}, '
+            f'metadata: {{pawl: {{defaults: standard}}}}}}\n'
             f'do: [{key}: {task}]\n')
 
 

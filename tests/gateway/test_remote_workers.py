@@ -66,7 +66,8 @@ class Shop:
 
     def serve(self, name, token=None, catch=None, **task):
         """Deploys a workflow with one step, and returns a worker for it."""
-        document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': name, 'version': '1.0.0'}
+        document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': name, 'version': '1.0.0',
+                    'metadata': {'pawl': {'defaults': 'standard'}}}
         tasks = [{'work': {'call': f'{name}.work', 'with': {'n': '${ .n }'}, **task}}]
         if catch:
             tasks = [{'guarded': {'try': tasks, 'catch': catch}}]

@@ -11,12 +11,13 @@ from stats import Stats, current
 
 pytestmark = pytest.mark.first
 
-LISTEN = {'listen': {'to': {'one': {'with': {'type': 'decided'}}}}}
+LISTEN = {'listen': {'to': {'one': {'with': {'type': 'decided'}, 'correlate': {}}}}}
 DECIDED = {'type': 'decided', 'data': {'approved': True}}
 
 
 def deploy(api, name, tasks, version='1.0.0', **members):
-    document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': name, 'version': version}
+    document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': name, 'version': version,
+                'metadata': {'pawl': {'defaults': 'standard'}}}
     api.deploy(json.dumps({'document': document, 'do': tasks, **members}))
 
 
@@ -80,7 +81,8 @@ def change_what_a_visit_covers(api):
 
 
 def collect_events_and_pause(api):
-    both = {'listen': {'to': {'all': [{'with': {'type': name}} for name in ('decided', 'paid')]}}}
+    both = {'listen': {'to': {'all': [{'with': {'type': name},
+           'correlate': {}} for name in ('decided', 'paid')]}}}
     deploy(api, 'collect', [{'both': both}, {'again': {**LISTEN, 'then': 'again'}}])
     run = api.start('collect', 'collect')
     visit = visits(api, run)['both']

@@ -12,7 +12,8 @@ from gateway import Gateway, token_of
 from http_worker import detach_new, offer_form, open_task
 from serving import SHOP, check_problem, open_shop, start
 
-HEAD = "document: {dsl: '1.0.3', namespace: shop, name: %s, version: '%s'}\n"
+HEAD = "document: {dsl: '1.0.3', namespace: shop, name: %s, version: '%s', " \
+       "metadata: {pawl: {defaults: standard}}}\n"
 TASKS = 'do: [first: {call: a.first}, second: {call: a.second}]\n'
 DATA = {'b': [1, {'y': 'é', 'x': None}], 'a': 2}
 EVENT = {'type': 'ping', 'data': DATA}
@@ -133,7 +134,8 @@ def repeat_administration(repeat, api):
 
 def repeat_signal_with_start(repeat, api):
     api.deploy(HEAD % ('desk', '1.0.0')
-               + 'do: [a: {call: a.desk}, b: {listen: {to: {one: {with: {type: ping}}}}}]')
+               + 'do: [a: {call: a.desk}, b: {listen: {to: {one: {with: {type: ping}, '
+                 'correlate: {}}}}}]')
     repeat('signalWithStart', {'definition': 'desk', 'event': EVENT}, workflowId='desk',
            observe=lambda: api.getWorkflowHistory(workflowId='desk')['events'])
 
@@ -205,7 +207,8 @@ def test_every_change_is_applied_once(test):
     for version in ('1.0.0', '2.0.0'):
         api.deploy(HEAD % ('two', version) + TASKS)
     api.deploy(HEAD % ('yearly', '1.0.0') + "schedule: {cron: '0 6 1 1 *'}\n" + TASKS)
-    document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': 'stuck', 'version': '1.0.0'}
+    document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': 'stuck', 'version': '1.0.0',
+                'metadata': {'pawl': {'defaults': 'standard'}}}
     retry = {'retry': {'limit': {'attempt': {'count': 2}}}}
     repeat('deployDefinition', {'document': document, 'do': [{'pay': {
         'try': [{'charge': {'call': 'bank.charge'}}], 'catch': retry,

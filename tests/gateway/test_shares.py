@@ -223,7 +223,8 @@ def test_300_slow_readers_take_less_than_200_mib(test, credential_count):
     gateway = open_with_a_large_history(test)
     test.pawl_ok('def', 'deploy', '-', stdin=(
         'document: {dsl: 1.0.3, namespace: shop, name: late, version: 1.0.0}\n'
-        'do: [a: {listen: {to: {one: {with: {type: go}}}}}, b: {set: "${ $workflow.input }"}]'))
+        'do: [a: {listen: {to: {one: {with: {type: go}, correlate: {}}}}}, '
+        'b: {set: "${ $workflow.input }"}]'))
     tokens = [token_of(test, f'c{i}', 'read,start', 'shop') for i in range(credential_count)]
     for token in tokens:
         assert gateway.get('/v1/whoami', token=token).status == 200
@@ -299,7 +300,8 @@ def test_authoring_requests_and_statistics_queries(test):
     reader.close()
     release(gateway, 'statistics_queries', queries)
 
-    source = ('document: {dsl: 1.0.3, namespace: shop, name: endless, version: 1.0.0}\n'
+    source = ('document: {dsl: 1.0.3, namespace: shop, name: endless, version: 1.0.0, '
+              'metadata: {pawl: {defaults: standard}}}\n'
               "do: [a: {set: '${ [range(50000)] | length }', then: a}]")
 
     def author(route, token=None):
@@ -329,7 +331,8 @@ def test_large_responses_arrive_after_the_leader_hangs_within_others(test):
     cluster = test.cluster(3, **SHIPPED).form()
     test.pawl_ok('def', 'deploy', '-', stdin=(
         'document: {dsl: 1.0.3, namespace: shop, name: late, version: 1.0.0}\n'
-        'do: [a: {listen: {to: {one: {with: {type: go}}}}}, b: {set: "${ $workflow.input }"}]'))
+        'do: [a: {listen: {to: {one: {with: {type: go}, correlate: {}}}}}, '
+        'b: {set: "${ $workflow.input }"}]'))
     tokens = [token_of(test, f'c{i}', 'read', 'shop') for i in range(16)]
     gateway = Gateway(test, '--timeout', '5m').start()
     assert start(gateway, 'late', 'late', input='x' * 1_000_000).response().status == 201

@@ -16,7 +16,8 @@ from sso import Browser, Key, Provider, Sso, encode, expect, query_of
 from traces import get, metric
 
 SHOP = '/v1/namespaces/shop'
-REFUND = '''document: { dsl: '1.0.3', namespace: shop, name: refund, version: '1.0.0' }
+REFUND = '''document: { dsl: '1.0.3', namespace: shop, name: refund, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - approve:
       call: pawl.human

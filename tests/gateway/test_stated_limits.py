@@ -101,7 +101,8 @@ class Shop:
         return self.gateway.get(f'{self.gateway.shop}/{path}')
 
     def source(self, tasks, name):
-        head = {'dsl': '1.0.3', 'namespace': self.test.shop, 'name': name, 'version': '1.0.0'}
+        head = {'dsl': '1.0.3', 'namespace': self.test.shop, 'name': name, 'version': '1.0.0',
+                'metadata': {'pawl': {'defaults': 'standard'}}}
         return json.dumps({'document': head, 'do': tasks}, separators=(',', ':'))
 
     def deploy_text(self, text):
@@ -400,19 +401,20 @@ def event_life(shop, ms):
 
 @probe('Filters in a `listen` task')
 def filters(shop, count):
-    return shop.deploy({'listen': {'to': {'any': [{'with': {'type': f'e{at}'}}
+    return shop.deploy({'listen': {'to': {'any': [{'with': {'type': f'e{at}'}, 'correlate': {}}
                                                   for at in range(count)]}}})
 
 
 @probe('Unconsumed signals of a run')
 def signals(shop, count):
-    run = shop.started(shop.deploy(REST, {'listen': {'to': {'one': {'with': {'type': 'go'}}}}}))
+    run = shop.started(shop.deploy(REST, {'listen': {'to': {'one': {'with': {'type': 'go'},
+                                    'correlate': {}}}}}))
     return all(is_taken(shop.post(f'{run}/signals', {'type': 'go'})) for _ in range(count))
 
 
 @probe('Unconsumed signals with start of a run, together', slack=8 * 256)
 def starting_signals(shop, size):
-    name = shop.deploy(REST, {'listen': {'to': {'one': {'with': {'type': 'go'}}}}})
+    name = shop.deploy(REST, {'listen': {'to': {'one': {'with': {'type': 'go'}, 'correlate': {}}}}})
     body = {'definition': name, 'event': {'type': 'go', 'data': 'x' * (size // 8)}}
     return all(is_taken(shop.post(f'workflows/{name}/signal-with-start', body)) for _ in range(8))
 
@@ -420,7 +422,7 @@ def starting_signals(shop, size):
 @probe('A reply to a signal')
 def reply_bytes(shop, size):
     run = shop.started(shop.deploy(
-        {'listen': {'to': {'one': {'with': {'type': 'go'}}}}},
+        {'listen': {'to': {'one': {'with': {'type': 'go'}, 'correlate': {}}}}},
         {'call': 'pawl.reply', 'with': {'a': f'${{ "x" * {size - 8} }}'}}))
     response = shop.post(f'{run}/signals?reply=true', {'type': 'go'}, headers={'Prefer': 'wait=60'})
     assert response.status in (200, 409, 424), response

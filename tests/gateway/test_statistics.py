@@ -20,7 +20,8 @@ ORDER = '''document:
   namespace: shop
   name: order
   version: '1.0.0'
-  metadata: { pawl: { attributes: { country: '${ .country }', total: '${ .total }' } } }
+  metadata: { pawl: { defaults: standard, attributes: { country: '${ .country }',
+            total: '${ .total }' } } }
 do:
   - charge:
       call: payment.charge
@@ -35,18 +36,21 @@ do:
       raise: { error: { type: 'https://example.com/too-large', status: 400 } }
   - done: { set: { ok: true } }
 '''
-PARENT = '''document: { dsl: '1.0.3', namespace: shop, name: parent, version: '1.0.0' }
+PARENT = '''document: { dsl: '1.0.3', namespace: shop, name: parent, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - child:
       run:
         workflow:
           { namespace: shop, name: order, version: '1.0.0', input: { country: IE, total: 1 } }
-  - hold: { listen: { to: { one: { with: { type: never } } } } }
+  - hold: { listen: { to: { one: { with: { type: never }, correlate: {} } } } }
 '''
-QUICK = '''document: { dsl: '1.0.3', namespace: shop, name: quick, version: '1.0.0' }
+QUICK = '''document: { dsl: '1.0.3', namespace: shop, name: quick, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do: [done: { set: { ok: true } }]
 '''
-LOOP = '''document: { dsl: '1.0.3', namespace: shop, name: loop, version: '1.0.0' }
+LOOP = '''document: { dsl: '1.0.3', namespace: shop, name: loop, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do: [loop: { for: { in: '${ [range(12000)] }' }, do: [done: { set: { ok: true } }] }]
 '''
 STATUSES = {'completed': 'completed', 'faulted': 'faulted', 'cancelled': 'cancelled',

@@ -10,15 +10,17 @@ from contract import Api
 from gateway import Gateway
 from stats import Stats, current
 
-EXPENSE = """document: { dsl: '1.0.3', namespace: shop, name: expense, version: '1.0.0' }
+EXPENSE = """document: { dsl: '1.0.3', namespace: shop, name: expense, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
-  - receipt: { listen: { to: { one: { with: { type: receipt } } } } }
-  - both: { listen: { to: { all: [with: { type: first }, with: { type: second }] } } }
+  - receipt: { listen: { to: { one: { with: { type: receipt }, correlate: {} } } } }
+  - both: { listen: { to: { all: [{with: { type: first }, correlate: {}},
+          {with: { type: second }, correlate: {}}] } } }
   - race:
       fork:
         compete: true
         branches:
-          - reply: { listen: { to: { one: { with: { type: reply } } } } }
+          - reply: { listen: { to: { one: { with: { type: reply }, correlate: {} } } } }
           - deadline: { wait: P1D }
   - approve: { call: pawl.human, with: { title: '${ $workflow.input }', groups: [finance] } }
   - mark: { call: pawl.attributes, with: { outcome: '${ .value.outcome }' } }
@@ -29,11 +31,12 @@ do:
   - late:
       try:
         - never:
-            listen: { to: { one: { with: { type: never } } } }
+            listen: { to: { one: { with: { type: never }, correlate: {} } } }
             timeout: { after: PT0.1S }
       catch: { do: [done: { set: { ok: true } }] }
 """
-QUICK = """document: { dsl: '1.0.3', namespace: shop, name: quick, version: '1.0.0' }
+QUICK = """document: { dsl: '1.0.3', namespace: shop, name: quick, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do: [done: { set: { ok: true } }]
 """
 RUNS = 4

@@ -20,7 +20,7 @@ EXCEPTION = {'type': 'runtime', 'status': 500, 'title': 'KeyError', 'detail': "'
 
 
 class Order:
-    def __init__(self, test: Any, tasks: str, options: str = 'defaults: safe') -> None:
+    def __init__(self, test: Any, tasks: str, options: str = '') -> None:
         test.use_node(worker_lease='10m')
         self.test, self.api = test, Api(use_gateway(test))
         self.api.deploy('document: {dsl: 1.0.3, namespace: shop, name: order, version: 1.0.0,'
@@ -49,10 +49,10 @@ class Order:
 
 
 @pytest.mark.parametrize(('tasks', 'options', 'failing'), [
-    (CHARGE, 'defaults: safe', 'charge'),
     (CHARGE, '', 'charge'),
-    (PAUSING_TRY, '', 'charge'),
-    (f'{CHARGE}, back: {{call: pawl.compensate}}', 'defaults: safe', 'refund'),
+    (CHARGE, 'defaults: standard', 'charge'),
+    (PAUSING_TRY, 'defaults: standard', 'charge'),
+    (f'{CHARGE}, back: {{call: pawl.compensate}}', '', 'refund'),
 ], ids=['incident', 'faulted', 'try', 'compensation'])
 def test_a_failure_names_its_exception_and_its_key_once(
     test: Any, tasks: str, options: str, failing: str

@@ -28,7 +28,8 @@ ENTER = f"""mount -t proc proc "$0/proc"
 for device in null urandom; do touch "$0/dev/$device"; mount --bind /dev/$device "$0/dev/$device"
 done
 chroot --userspec={UID}:{UID} "$0" "$@"; exit"""
-DEFINITION = """document: { dsl: '1.0.3', namespace: default, name: fetch, version: '1.0.0' }
+DEFINITION = """document: { dsl: '1.0.3', namespace: default, name: fetch, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - pause: { wait: PT1S }
   - fetch: { call: http, with: { method: get, endpoint: '${ .url }' } }

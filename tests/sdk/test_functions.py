@@ -11,7 +11,7 @@ from cluster import ROOT, SHIPPED, wait_until
 from code_programs import HERE, Programs
 from gateway import token_of
 from named_services import connect, serve
-from required_defaults import check_accepted
+from printed_definitions import check_accepted
 
 PYTEST = (sys.executable, '-B', '-m', 'pytest', '-p', 'no:cacheprovider', '-o', 'addopts=',
           '-Werror::RuntimeWarning')

@@ -8,7 +8,7 @@ import pytest
 from cluster import ROOT, wait_until
 from code_programs import Programs
 from gateway import token_of
-from required_defaults import check_accepted
+from printed_definitions import check_accepted
 
 QUICK_START = ('-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC')
 JUNIT = ('junit/jupiter/junit-jupiter-api/5.*/*.jar', 'opentest4j/opentest4j/*/*.jar',

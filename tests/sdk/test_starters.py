@@ -79,8 +79,6 @@ def test_the_starters_choose_the_options_that_a_new_program_should_have():
 
     for folder in ('tutorial', *(f'starter/{language}-code' for language in TWO_PASSED)):
         assert re.search('(?i)attempt_?timeout', sources(folder)), folder
-    for language in TWO_PASSED:  # With that line, test_the_readme runs under the requirement.
-        assert '\ndefaults: safe\n' in sources(f'starter/{language}-code'), language
 
     # An expression would compare an exact amount, which is a string, as text.
     assert not re.search('(?i)exact', sources('starter/java'))

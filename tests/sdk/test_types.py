@@ -269,7 +269,8 @@ def without_nulls(value, names):
 def deploy_echoes(test, project):
     """Only the files declare the outputs, so that the cluster returns values that do not fit."""
     for name, schema in (('record', PAY), ('map', TOTALS), ('payment', PAY), ('totals', TOTALS)):
-        document = {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': '1.0.0'}
+        document = {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': '1.0.0',
+                    'metadata': {'pawl': {'defaults': 'standard'}}}
         task, output = {'set': '${ . }'}, {'schema': {'document': schema}}
         if name in ('record', 'map'):
             document['metadata'] = {'pawl': {'steps': {name: {'input': schema, 'output': schema}}}}

@@ -6,7 +6,7 @@ import re
 from cluster import ROOT, wait_until
 from code_programs import Programs
 from gateway import token_of
-from required_defaults import check_accepted
+from printed_definitions import check_accepted
 
 SDK = f'{ROOT}/sdk/typescript'
 # What the guide says about its examples, beyond the tests that it shows.

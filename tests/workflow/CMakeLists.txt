@@ -303,7 +303,7 @@ pawl_failing_seeds(workflow_random_test)
 pawl_mutants(workflow workflow_random_test
   fence-unchecked request-forgotten step-handed-out-twice undo-forward timer-early
   attempt-forgotten undo-doubled loop-uncounted round-unnamed
-  paused-run-goes-on cancel-forgets-to-undo failure-uncounted event-repeated
+  paused-run-goes-on cancel-forgets-to-undo event-repeated
   signal-not-forwarded)
 
 pawl_test(workflow_callback_test SOURCES run/callback_random_test.c ROOMS workflow

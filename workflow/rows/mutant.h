@@ -20,7 +20,6 @@ enum wf_mutant {
     WF_MUTANT_PAUSED_RUN_GOES_ON, /* a pause is noted, and nothing waits for its end */
     WF_MUTANT_CANCEL_FORGETS_TO_UNDO, /* a cancelled run ends at once */
     WF_MUTANT_NAMES_LOST,             /* what is done again under another version has another key */
-    WF_MUTANT_FAILURE_UNCOUNTED,      /* what a failed run does again has two captures */
     WF_MUTANT_RIGHTS_UNCHECKED,       /* whoever asks may do everything */
     WF_MUTANT_NAMESPACE_UNCHECKED,    /* a right of one namespace holds in all */
     WF_MUTANT_INCIDENT_UNNAMED,       /* who resolves one resolves whatever stops the run by now */

@@ -20,9 +20,6 @@ const emptyFile = (namespace: string) => `document:
   namespace: '${namespace}'
   name: untitled
   version: '1.0.0'
-  metadata:
-    pawl:
-      defaults: safe
 do: []
 `;
 

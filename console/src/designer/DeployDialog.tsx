@@ -18,9 +18,10 @@ import { EditingContext } from './blocks/context';
 import { Endings } from './blocks/Endings';
 import { Prerequisites } from './blocks/Prerequisites';
 import { useDesigner } from './context';
+import { isDeployedAs } from './edit/deployed';
 import DefinitionDiff from './DefinitionDiff';
 import { sourceOf, useDeployed } from './deployed';
-import { applyChanges, isEqual, type Change } from './edit/changes';
+import { applyChanges, type Change } from './edit/changes';
 import { encodeLike } from './edit/encoding';
 import { EditError, type Source } from './edit/source';
 import { TYPING_PAUSE_MS, type Problem } from './useLint';
@@ -139,7 +140,7 @@ export function DeployDialog({
     },
   });
 
-  const isUnchanged = same.data !== undefined && isEqual(same.data.definition, source.value);
+  const isUnchanged = same.data !== undefined && isDeployedAs(source.value, same.data.definition);
   if (deploy.data ?? isUnchanged) {
     const worded = problems.map(({ place, message }) => `${place}: ${message}`);
     // Blocks have no lines, and their analyst may have accepted every finding.

@@ -109,9 +109,6 @@ export function emptyDefinition(namespace: string): string {
   namespace: '${namespace}'
   name: untitled
   version: '1.0.0'
-  metadata:
-    pawl:
-      defaults: safe
 do: []
 `;
 }

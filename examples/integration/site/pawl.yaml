@@ -1,4 +1,3 @@
-defaults: safe
 namespaces:
   office:
     definitions: [ workflows ]

@@ -1,6 +1,3 @@
-# The cluster rejects a workflow without safe defaults.
-defaults: safe
-
 # `pawl dev pawl.yaml` deploys these definitions, and again whenever you save one.
 namespaces:
   default:

@@ -1,6 +1,3 @@
-# The cluster rejects a workflow without safe defaults.
-defaults: safe
-
 # The worker deploys its workflows. Add resources such as SQL or mail to the namespace.
 namespaces:
   default: {}

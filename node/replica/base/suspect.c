@@ -96,8 +96,6 @@ static uint64_t command_fingerprint(const struct command *command)
         return hash_message(hash, &schema_receipt, &command->receipt);
     case CMD_SERVE_RECORD:
         return hash_message(hash, &schema_serve, &command->serve_record);
-    case CMD_DEFAULTS:
-        return hash_message(hash, &schema_defaults, &command->defaults);
     case CMD_QUOTA:
         return hash_message(hash, &schema_quota, &command->quota);
     case CMD_STEP_SAVE:

@@ -92,8 +92,6 @@ static bool copy_command(struct arena *arena, struct command *command)
         return codec_own(&schema_receipt, arena, &command->receipt);
     case CMD_SERVE_RECORD:
         return codec_own(&schema_serve, arena, &command->serve_record);
-    case CMD_DEFAULTS:
-        return codec_own(&schema_defaults, arena, &command->defaults);
     case CMD_QUOTA:
         return codec_own(&schema_quota, arena, &command->quota);
     case CMD_CENSUS:

@@ -69,8 +69,6 @@ static enum result result_find(struct machine *machine, uint64_t started_ms, str
 
     if (machine->rejection.text[0] != '\0')
         *why_out = texts_format(arena, "the cluster rejected a rule: %s", machine->rejection.text);
-    else if (machine->defaults_problem.text[0] != '\0')
-        *why_out = texts_format(arena, "%s", machine->defaults_problem.text);
     else if (machine->status.is_file_outdated)
         *why_out = "it is not the revision that is in force, so its rules do not apply; give every "
                    "machine the same file, and reload";

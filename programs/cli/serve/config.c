@@ -22,15 +22,9 @@ extern const char *const serve_schema;
 struct bytes config_get(const struct config *config, const char *key)
 {
     const bool is_of_project = strcmp(key, "namespaces") == 0 || strcmp(key, "webhooks") == 0 ||
-                               strcmp(key, "ports") == 0 || strcmp(key, "dev") == 0 ||
-                               strcmp(key, "defaults") == 0;
+                               strcmp(key, "ports") == 0 || strcmp(key, "dev") == 0;
     return is_of_project || !config->is_dev ? member_of(config->document.root, key)
                                             : bytes_of(NULL, 0);
-}
-
-bool config_requires_defaults(const struct config *config)
-{
-    return config_get(config, "defaults").size > 0; /* the schema allows only `safe` */
 }
 
 char *config_text(struct config *config, struct bytes node)

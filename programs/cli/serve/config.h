@@ -57,8 +57,6 @@ MUST_USE enum pawl_error config_report(const struct config *config, bool is_log,
 
 /* Under pawl dev, the sections that describe machines count as absent. */
 struct bytes config_get(const struct config *config, const char *key);
-/* Returns whether the file has `defaults: safe`. */
-bool config_requires_defaults(const struct config *config);
 
 /* Returns a string, the digits of an integer, or a list with commas; otherwise "". */
 char *config_text(struct config *config, struct bytes node);

@@ -166,26 +166,6 @@ static enum pawl_error revision_update(struct machine *machine, struct provision
     return PAWL_OK;
 }
 
-/* Audits repeat this, because an upgrade may complete, or a machine with the previous file may have
- * come later. pawl dev has no other machine. */
-static enum pawl_error defaults_update(struct machine *machine, struct provision *provision)
-{
-    /* A new cluster reaches its version a moment after it has formed, which is no error. */
-    enum { LOGGED_FAILURE = 3 };
-    if (machine->dev_line != NULL && machine->are_rules_stored &&
-        machine->defaults_failure_count == 0)
-        return PAWL_OK;
-
-    TRY(provision_defaults(provision, &machine->defaults_problem));
-
-    const bool has_failed = machine->defaults_problem.text[0] != '\0';
-    machine->defaults_failure_count = has_failed ? machine->defaults_failure_count + 1 : 0;
-    if (machine->defaults_failure_count == LOGGED_FAILURE)
-        log_print("error", "the cluster does not require safe defaults yet: %s",
-                  machine->defaults_problem.text);
-    return PAWL_OK;
-}
-
 static enum pawl_error rules_update(struct machine *machine, struct provision *provision)
 {
     /* With a record, every audit looks for rules that another machine has left unfinished. */
@@ -264,7 +244,6 @@ static enum pawl_error cluster_update(struct machine *machine, struct provision 
         TRY(provision_shared(provision, &machine->rejection));
     machine->is_shared_stored = true;
     TRY(files_identify(machine, provision));
-    TRY(defaults_update(machine, provision));
     TRY(rules_update(machine, provision));
 
     EACH_PART (part, machine)
@@ -308,9 +287,9 @@ static void cluster_provision(struct machine *machine)
         machine->node_restart = RESTART_ALLOWED;
 
     const bool is_done = error == PAWL_OK && machine->turn.state != TURN_WANTED;
-    const bool is_transient =
-        standing_is_transient(&machine->standing) || machine->defaults_failure_count > 0 ||
-        machine->turn.state == TURN_BLOCKED || machine_expects_node_restart(machine);
+    const bool is_transient = standing_is_transient(&machine->standing) ||
+                              machine->turn.state == TURN_BLOCKED ||
+                              machine_expects_node_restart(machine);
     const uint64_t rest_ms = is_transient ? INSPECTION_MS : AUDIT_MS;
     machine->provision_ms = clock_monotonic_ms() + (is_done ? rest_ms : RETRY_MS);
     pawl_close(provision.admin);
@@ -664,7 +643,6 @@ static bool statuses_update(struct machine *machine)
         (void)diag_fail(&halt, PAWL_E_NOT_READY,
                         "the other machines restart nothing until %s is ready again", broken->name);
     count += problem_describe("rules", &machine->rejection, &statuses[count]);
-    count += problem_describe("defaults", &machine->defaults_problem, &statuses[count]);
     count += problem_describe("mounts", &machine->hang, &statuses[count]);
     count += problem_describe("change", &halt, &statuses[count]);
     status_update(&machine->status, statuses, count);

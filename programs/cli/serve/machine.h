@@ -74,8 +74,6 @@ struct machine {
     bool has_node_answered, are_rules_stored, is_shared_stored;
     uint64_t reloaded_from;               /* the revision before the last reload; 0: none */
     struct pawl_diag rejection, obstacle; /* of a rule; of the last provisioning */
-    struct pawl_diag defaults_problem;    /* why the cluster cannot require safe defaults yet */
-    uint32_t defaults_failure_count;      /* in a row */
     uint64_t provision_ms, inspection_ms; /* when each is due */
 };
 

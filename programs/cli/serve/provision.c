@@ -391,23 +391,6 @@ static enum pawl_error suspensions_end(struct provision *provision, const struct
     return PAWL_OK;
 }
 
-/* Only the file sets this rule, so no operator's change has to stay, and the record omits it. */
-enum pawl_error provision_defaults(struct provision *provision, struct pawl_diag *problem_out)
-{
-    const bool are_required = config_requires_defaults(&provision->plan->config);
-    const enum pawl_error error =
-        provision->is_outdated
-            ? PAWL_OK
-            : defaults_require_ask(provision->admin, are_required, &provision->diag);
-    if (error != PAWL_OK && error != PAWL_E_VERSION && error != PAWL_E_UNSUPPORTED)
-        return error;
-
-    problem_out->text[0] = '\0';
-    if (error == PAWL_E_VERSION && are_required)
-        *problem_out = provision->diag;
-    return PAWL_OK;
-}
-
 /* ---- the record ---- */
 
 static enum pawl_error record_exchange(struct provision *provision, struct bytes value)

@@ -35,9 +35,5 @@ MUST_USE enum pawl_error provision_shared(struct provision *provision,
  * an operator's change stays. An outdated file sets none. A rejected rule stops no other. */
 MUST_USE enum pawl_error provision_rules(struct provision *provision,
                                          struct pawl_diag *rejection_out);
-/* Makes the cluster require safe defaults, or stop requiring them, as the file in force specifies.
- * Fills `problem_out` if the cluster version is too low for that, and otherwise empties it. */
-MUST_USE enum pawl_error provision_defaults(struct provision *provision,
-                                            struct pawl_diag *problem_out);
 
 #endif

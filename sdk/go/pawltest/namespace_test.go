@@ -65,7 +65,8 @@ func TestOnlyTheVariablesForTestsSelectARunningCluster(t *testing.T) {
 }
 
 func TestNamespacesAreSeparate(t *testing.T) {
-	const document = "document: {dsl: '1.0.3', namespace: shop, name: %s, version: '1.0.0'}\ndo: [a: %s]"
+	const document = "document: {dsl: '1.0.3', namespace: shop, name: %s, version: '1.0.0', " +
+		"metadata: {pawl: {defaults: standard}}}\ndo: [a: %s]"
 	for _, variant := range []string{"first", "second"} {
 		variant := variant
 		t.Run(variant, func(t *testing.T) {

@@ -17,7 +17,8 @@ def client(pawl_namespace):  # noqa: F811
 def deploy(client):
     """Deploys a definition with the given tasks, by default one call of the step type `name`."""
     def deploy(name, version="1.0.0", **tasks):
-        document = {"dsl": "1.0.3", "namespace": client.namespace, "name": name, "version": version}
+        document = {"dsl": "1.0.3", "namespace": client.namespace, "name": name, "version": version,
+                    "metadata": {"pawl": {"defaults": "standard"}}}
         tasks = [{key: task} for key, task in (tasks or {"only": {"call": name}}).items()]
         return client.deploy(json.dumps({"document": document, "do": tasks}))
     return deploy

@@ -11,7 +11,8 @@ let cluster: DevCluster;
 let client: Client;
 
 const deploy = (name: string, tasks: string) =>
-  client.deploy(`document: {dsl: '1.0.3', namespace: default, name: ${name}, version: '1.0.0'}
+  client.deploy(`document: {dsl: '1.0.3', namespace: default, name: ${name}, version: '1.0.0',
+    metadata: {pawl: {defaults: standard}}}
 do: [${tasks}]`);
 
 beforeAll(async () => {

@@ -16,7 +16,8 @@ vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
 const logger = { warn: () => undefined };
 const definition = (name: string, task: string) =>
-  `{document: {dsl: '1.0.3', namespace: shop, name: ${name}, version: '1.0.0'}, do: [a: ${task}]}`;
+  `{document: {dsl: '1.0.3', namespace: shop, name: ${name}, version: '1.0.0',
+    metadata: {pawl: {defaults: standard}}}, do: [a: ${task}]}`;
 
 function serve(worker: Worker): void {
   const running = worker.run({ signal: new AbortController().signal });

@@ -47,7 +47,8 @@ def measure(options: argparse.Namespace) -> Figures:
     with gateway_cluster() as setup:
         for number in range(max(options.definitions, FEW)):
             name, tasks = f'd{number}', long_tasks(number, options.tasks)
-            document = {'dsl': '1.0.3', 'namespace': NAMESPACE, 'name': name, 'version': '1.0.0'}
+            document = {'dsl': '1.0.3', 'namespace': NAMESPACE, 'name': name, 'version': '1.0.0',
+                        'metadata': {'pawl': {'defaults': 'standard'}}}
             post(setup, 'definitions', {'document': document, 'do': tasks})
 
         for name, count in (('few_us', FEW), ('many_us', options.definitions)):

@@ -3,6 +3,7 @@
 import json
 import re
 from pathlib import Path
+from releases import ROOT
 
 from behaviour import scenarios
 from behaviour.service import Service
@@ -32,6 +33,7 @@ def _ending(run):
 
 class Observer:
     def __init__(self, test, programs, database):
+        self.is_released = programs.source != ROOT
         self.test, self.service, self.database = test, Service(test), database.lend(test)
         self.seen = {}
 
@@ -62,7 +64,7 @@ class Observer:
         return json.loads(text)
 
     def deploy(self, *parts):
-        definition = scenarios.definition(*parts)
+        definition = scenarios.definition(*parts, is_released=self.is_released)
         self.call('definitions', definition)
         return definition['document']['name']
 

@@ -117,14 +117,14 @@ TABLE = (
 )
 
 
-def definition(step, task, policy='plain'):
+def definition(step, task, policy='plain', *, is_released=False):
     words = policy.split('-')
     for word in words:
         task = WORDS[word](task)
 
     head = {'dsl': '1.0.3', 'namespace': 'shop', 'name': f'{step}-{policy}', 'version': '1.0.0'}
-    if 'safe' in words:
-        head['metadata'] = {'pawl': {'defaults': 'safe'}}
+    if 'safe' in words or not is_released:  # `standard` is the step of CHANGELOG.md
+        head['metadata'] = {'pawl': {'defaults': 'safe' if 'safe' in words else 'standard'}}
     return {'document': head, 'do': [{'main': task}]}
 
 

@@ -33,7 +33,7 @@ def _with_status(status):
     (PROGRAM, 'safe-saga', 'undecided-compensation'),
     ({'run': {**PROGRAM['run'], 'return': 'code'}}, 'safe-once-saga', None),
     (PROGRAM, 'safe-once-decided-saga', None),
-    (PROGRAM, 'once-saga', None),
+    (PROGRAM, 'once-saga', 'undecided-compensation'),
 ])
 def test_lint_names_the_task(test, task, policy, code):
     source = {**definition('d', task, policy), 'timeout': {'after': 'PT1H'}}

@@ -18,7 +18,7 @@ do:
 ---
 document: { dsl: '1.0.3', namespace: shop, name: hear, version: '1.0.0' }
 do:
-  - approved: { listen: { to: { one: { with: { type: approved } } } } }
+  - approved: { listen: { to: { one: { with: { type: approved }, correlate: {} } } } }
 ---
 document: { dsl: '1.0.3', namespace: shop, name: ask, version: '1.0.0' }
 do:

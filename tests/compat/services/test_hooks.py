@@ -55,7 +55,7 @@ do:
   - scan:
       call: http
       with: { method: post, endpoint: '%s', body: { to: '${ $secrets.done }' } }
-      metadata: { pawl: { callback: { secret: done } } }
+      metadata: { pawl: { callback: { secret: done }, atMostOnce: false } }
 '''
 
 

@@ -11,7 +11,7 @@ document:
   { dsl: '1.0.3', namespace: shop, name: pay, version: '1.0.0',
     metadata: { pawl: { defaults: safe } } }
 do:
-  - approval: { listen: { to: { one: { with: { type: approved } } } } }
+  - approval: { listen: { to: { one: { with: { type: approved }, correlate: {} } } } }
   - transfer:
       call: api.bank
       with:

@@ -14,7 +14,8 @@ insert into originals values (1), (2), (3);
 COPY = {'call': 'sql.shop', 'with': {
     'copy': {'from': 'shop', 'query': 'select id from originals', 'key': ['id'], 'rows': 2},
     'into': {'table': 'copies'}, 'after': '${ .after }'}}
-LISTEN = {'listen': {'to': {'any': [{'with': {'type': 'row'}}], 'until': '.[-1] == "last"'}}}
+LISTEN = {'listen': {'to': {'any': [{'with': {'type': 'row'}, 'correlate': {}}],
+         'until': '.[-1] == "last"'}}}
 OUTBOX = [{'topic': 'row', 'signal': {'workflowId': 'listener'}},
           {'topic': 'start', 'start': {'definition': '${ . }', 'onReuse': 'allow'}},
           {'topic': 'keyed', 'start': {'definition': '${ . }', 'requestId': '${ . }'}}]

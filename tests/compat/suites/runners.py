@@ -16,6 +16,23 @@ from suites.changes import ENDLESS
 HOOKS = Path(__file__).with_name('hooks')
 
 
+def _state_standard(released: Path) -> None:
+    """Applies the step of CHANGELOG.md to the definitions that the tests write in one line."""
+    def state(head: re.Match[str]) -> str:
+        quote = head['quote']
+        member = '{0}metadata{0}: {{{0}pawl{0}: {{{0}defaults{0}: {0}standard{0}}}}}'.format(quote)
+        if head['braces'] == '{{':  # in an f-string
+            member = member.replace('{', '{{').replace('}', '}}')
+        return f'{head["braces"]}{member}, {quote}dsl{quote}:'
+
+    heads = re.compile(r"""(?P<braces>\{\{?) ?(?P<quote>['"]?)dsl(?P=quote):"""
+                       r"""(?!.*metadata)(?=.*version['"]?: [^,\n]*\})""")
+    for path in (*released.glob('sdk/**/*'), *released.glob('tests/**/*')):
+        is_test = 'test' in str(path.relative_to(released))
+        if is_test and path.suffix in {'.py', '.ts', '.go', '.java', '.yaml'}:
+            path.write_text(heads.sub(state, path.read_text()))
+
+
 class Workspace:
     """`released` has the tests as git has them. `subject` has the SDKs and the engine."""
 
@@ -24,6 +41,8 @@ class Workspace:
         self.released, self.tree = Path(test.path('released')), Path(test.path('tree'))
         self.log, self.output = Path(test.path('cases')), Path(test.path('output'))
         release.extract(self.released, 'sdk', 'tests/sdk', 'docs')
+        if subject.source == ROOT:
+            _state_standard(self.released)
         self.take_released('docs')  # Some cases run the manual's examples.
         self.log.touch()
         self.output.touch()

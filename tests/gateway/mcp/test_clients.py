@@ -11,7 +11,7 @@ from mcp_client import CLIENTS, Mcp, definition, drive
 from serving import open_shop
 
 VERSIONS = {'python': '2026-07-28', 'python-handshake': '2025-11-25', 'typescript': '2025-11-25'}
-LISTEN = '[a: {listen: {to: {one: {with: {type: go}}}}}]'
+LISTEN = '[a: {listen: {to: {one: {with: {type: go}, correlate: {}}}}}]'
 # It refers to its root, to a property and to a definition. The constant is not a reference.
 SCHEMA = {'$id': 'https://example.com/part', 'type': 'object', 'required': ['n'],
           '$defs': {'count': {'type': 'integer'}},

@@ -8,7 +8,7 @@ from gateway import Gateway
 from mcp_client import Mcp, definition
 from serving import open_shop
 
-LISTEN = '[a: {listen: {to: {one: {with: {type: go}}}}}, b: {set: {done: true}}]'
+LISTEN = '[a: {listen: {to: {one: {with: {type: go}, correlate: {}}}}}, b: {set: {done: true}}]'
 
 
 def runs(mcp):

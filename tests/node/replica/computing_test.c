@@ -30,9 +30,10 @@ static int begin(void **state)
     single_deploy(single, 3, HEAD("default", "light") "do: [ " NAP ", " WORK " ]");
     single_deploy(single, 4, HEAD("other", "heavy") "do: [ " HEAVY " ]");
     single_deploy(single, 5,
-                  HEAD("default",
-                       "heard") "do: [ { hear: { listen: { to: { one: { with: { type: news }, correlate: {} } } },"
-                                " output: { as: 'last(range(200000))' } } }, " WORK " ]");
+                  HEAD("default", "heard") "do: [ { hear: { listen: { to: { one: { with: { type: "
+                                           "news }, correlate: {} } } },"
+                                           " output: { as: 'last(range(200000))' } } }, " WORK
+                                           " ]");
     single_attach(single, 1, 1, 1);
     single_attach_holder(single, 2, 2, 1, "a.work", SINGLE_HANDOUTS_MAX, NULL, 0);
     single->holds_computations = true;

@@ -27,7 +27,7 @@ static void deploy(struct fixture *fixture, const char *name, const char *tasks)
     char text[4096];
     (void)snprintf(text, sizeof text,
                    "document: { dsl: '1.0.3', namespace: default, name: %s, version: '1.0.0',\n"
-"  metadata: { pawl: { defaults: standard } } }\n"
+                   "  metadata: { pawl: { defaults: standard } } }\n"
                    "do: [ %s ]",
                    name, tasks);
     const struct msg_deploy message = {.source = bytes_string(text)};

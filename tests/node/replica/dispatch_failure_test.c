@@ -33,7 +33,7 @@ static int setup(void **state)
     struct fixture *fixture = *state;
     single_deploy(&fixture->single, 1,
                   "document: { dsl: '1.0.3', namespace: default, name: one, version: '1.0.0',\n"
-"  metadata: { pawl: { defaults: standard } } }\n"
+                  "  metadata: { pawl: { defaults: standard } } }\n"
                   "do: [ { work: { call: a.work, with: { note: '${ \"x\" * . }' } } } ]");
     is_broken = true;
     return 0;

@@ -11,7 +11,8 @@
 #include "tests/node/replica/single.h"
 
 #define HEAD(name)                                                                                 \
-    "document: { dsl: '1.0.3', namespace: default, name: " name ", version: '1.0.0' }\n"
+    "document: { dsl: '1.0.3', namespace: default, name: " name ", version: '1.0.0',\n"            \
+    "  metadata: { pawl: { defaults: standard } } }\n"
 #define WORK "{ call: a.work }"
 
 /* Each has two steps. What it needs of others is deployed first. */
@@ -49,7 +50,8 @@ static const struct construct {
      false},
     {"an event for itself",
      "do: [ { a: " WORK " }, { c: { emit: { event: { with: { type: told } } } } }, "
-     "{ d: { listen: { to: { one: { with: { type: told }, correlate: {} } } } } }, { b: " WORK " } ]",
+     "{ d: { listen: { to: { one: { with: { type: told }, correlate: {} } } } } }, { b: " WORK
+     " } ]",
      false},
     {"an event that begins another workflow",
      "do: [ { a: " WORK " }, { c: { emit: { event: { with: { type: begin } } } } } ]", false},

@@ -14,10 +14,11 @@ from cluster import ROOT, wait_until
 from network import CUT, TEST, Link, machines
 from stranger import START, Gone, Stranger
 
-PAGES = ('docs/reference/standby.md', 'docs/older/behaviour.md')
+PAGES = ('docs/reference/standby.md', 'docs/reference/separate-parts.md')
 DISTANT = Link(delay_s=0.08)
 DEFINITION = """
-document: { dsl: '1.0.3', namespace: default, name: %s, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: default, name: %s, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do: [ { only: { call: %s, metadata: { pawl: { atMostOnce: true } } } } ]
 """
 TICKER = """

@@ -174,13 +174,15 @@ def case_what_is_still_needed(test):
 
 
 FAILING = '''
-document: { dsl: '1.0.3', namespace: shop, name: failing, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: failing, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - book: { call: room.book, metadata: { pawl: { compensate: { call: room.cancel } } } }
   - stop: { raise: { error: { type: runtime, status: 500 } } }
 '''
 DOUBTFUL = '''
-document: { dsl: '1.0.3', namespace: shop, name: doubtful, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: doubtful, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do: [ { charge: { call: bank.charge } } ]
 '''
 

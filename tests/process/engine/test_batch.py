@@ -10,7 +10,8 @@ RUNS, RATE = 600, 100
 
 # Nobody serves its step.
 SHOP = '''
-document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do: [ { reserve: { call: inventory.reserve, with: { items: [] } } } ]
 '''
 

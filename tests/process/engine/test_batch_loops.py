@@ -3,7 +3,8 @@ import pytest
 from cluster import wait_until
 
 DEFINITION = """
-document: { dsl: '1.0.3', namespace: default, name: bill, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: default, name: bill, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - bill:
       for: { in: . }
@@ -47,7 +48,8 @@ def case_items_are_repaired_one_by_one(test):
 
 
 RETRIED = """
-document: { dsl: '1.0.3', namespace: default, name: retried, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: default, name: retried, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - all:
       try:
@@ -97,7 +99,8 @@ def case_item_is_not_repeated_after_an_interrupted_compensation(test):
 
 
 FAMILY = """
-document: { dsl: '1.0.3', namespace: default, name: family, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: default, name: family, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - each:
       for: { in: '[range(20)]' }
@@ -112,7 +115,8 @@ do:
             run: { workflow: { namespace: default, name: bill, version: latest, input: { n: 1 } } }
 """
 CHILD = """
-document: { dsl: '1.0.3', namespace: default, name: bill, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: default, name: bill, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do: [ { charge: { call: charge } } ]
 """
 

@@ -2,12 +2,14 @@
 from cluster import wait_until
 
 CHILD = """
-document: { dsl: '1.0.3', namespace: shop, name: child, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: child, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - book: { call: work, metadata: { pawl: { compensate: { call: work } } } }
 """
 PARENT = """
-document: { dsl: '1.0.3', namespace: shop, name: parent, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: parent, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - first: { run: { workflow: { namespace: shop, name: child, version: latest } } }
   - rest: { wait: PT1H }
@@ -16,7 +18,8 @@ FAILING = CHILD + """  - check: { set: '${ error("no") }' }
   - confirm: { wait: PT1H }
 """
 CATCHING = """
-document: { dsl: '1.0.3', namespace: shop, name: parent, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: parent, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - guard:
       try: [ { first: { run: { workflow: { namespace: shop, name: child, version: latest } } } } ]

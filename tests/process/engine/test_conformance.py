@@ -79,9 +79,11 @@ class Run:
         self.definition, self.input, self.outcome, self.ran = None, {}, None, []
 
     def define(self, text):
-        """Under a name of its own."""
+        """Under a name of its own, and with the specification's rules of failure."""
         text = re.sub(STANDS_FOR, self.at, text)
-        self.definition = re.sub(r'\bname: *[\w-]+', f'name: {self.id}', text, count=1)
+        definition = yaml.safe_load(text)
+        definition['document'] |= {'name': self.id, 'metadata': {'pawl': {'defaults': 'standard'}}}
+        self.definition = yaml.safe_dump(definition, sort_keys=False)
 
     def given(self, text):
         self.input = yaml.safe_load(text)

@@ -481,7 +481,8 @@ def case_nobody_connects(test):
     for kind, task in (('http', _get('https://shop.invalid')), ('shell', {'run': {'shell': {
             'command': 'ls'}}})):
         path = test.write(f'{kind}.json', json.dumps({
-            'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': kind, 'version': '1.0.0'},
+            'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': kind, 'version': '1.0.0',
+                         'metadata': {'pawl': {'defaults': 'standard'}}},
             'do': [{'one': task}, {'two': task}]}))
         deployed = test.pawl_ok('def', 'deploy', path)
         test.check('it is deployed, with a warning', deployed.err.count('no worker serves') == 1

@@ -134,7 +134,8 @@ def case_a_parent_reads_a_header_of_its_childs_error(test):
     [setting(kept='$error.data.headers'), setting(why='.kept[$workflow.input.name]')]])
 def case_a_read_of_any_header_is_rejected(test, tasks):
     test.use_node()
-    document = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'any', 'version': '1.0.0'}
+    document = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'any', 'version': '1.0.0',
+                'metadata': {'pawl': {'defaults': 'standard'}}}
     path = test.write('any.json', json.dumps({'document': document, 'do': caught(*tasks)}))
     assert 'unnamed-header' in test.pawl('-o', 'json', 'def', 'lint', path).out
     assert 'select each by a literal name' in test.pawl('def', 'deploy', path).err
@@ -142,7 +143,8 @@ def case_a_read_of_any_header_is_rejected(test, tasks):
 
 def rejection(test, *tasks, **clause):
     """Returns what the linter prints about these tasks of a catch, if it rejects them."""
-    document = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'any', 'version': '1.0.0'}
+    document = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'any', 'version': '1.0.0',
+                'metadata': {'pawl': {'defaults': 'standard'}}}
     text = json.dumps({'document': document, 'do': caught(*tasks, **clause)})
     outcome = test.pawl('-o', 'json', 'def', 'lint', test.write('any.json', text))
     return outcome.out if outcome.code != 0 else ''
@@ -213,7 +215,8 @@ def case_only_an_error_that_can_have_masked_headers_is_checked(test):
     searching = setting(why=f'$error.data | {search}')
 
     def is_rejected(tasks, **more):
-        head = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'any', 'version': '1.0.0'}
+        head = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'any', 'version': '1.0.0',
+                'metadata': {'pawl': {'defaults': 'standard'}}}
         path = test.write('any.json', json.dumps({'document': head, 'do': tasks, **more}))
         outcome = test.pawl('-o', 'json', 'def', 'lint', path)
         assert (outcome.code != 0) == ('unnamed-header' in outcome.out), outcome

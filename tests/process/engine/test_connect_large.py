@@ -37,7 +37,8 @@ def case_a_reduced_response_is_not_taken_for_the_response(test):
     name = shop.deploy(only({**task, 'output': {'as': 'length'}}))
     test.pawl_ok('wf', 'start', name, '--id', 'one')
     wait_until('the request', lambda: shop.stub.asked)
-    head = {'dsl': '1.0.3', 'namespace': test.namespace, 'name': name, 'version': '2.0.0'}
+    head = {'dsl': '1.0.3', 'namespace': test.namespace, 'name': name, 'version': '2.0.0',
+            'metadata': {'pawl': {'defaults': 'standard'}}}
     unfiltered = json.dumps({'document': head, 'do': only(task)})
     test.pawl_ok('def', 'deploy', test.write('unfiltered.json', unfiltered))
     test.pawl_ok('wf', 'migrate', 'one', '--to', '2.0.0')

@@ -202,7 +202,8 @@ def case_pawl_dev_warns_before_it_spends_a_login(test, is_kept):
     assert books.count == 0
 
     test.pawl_ok('-c', 'dev', 'def', 'deploy', test.write('a.json', json.dumps({
-        'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': 'a', 'version': '1.0.0'},
+        'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': 'a', 'version': '1.0.0',
+                     'metadata': {'pawl': {'defaults': 'standard'}}},
         'do': call('a', 'get', '/invoices')})))
     test.pawl_ok('-c', 'dev', 'wf', 'start', 'a', '--id', 'one', '--wait')
     events = test.pawl_ok('-c', 'dev', '-o', 'json', 'wf', 'history', 'one').out

@@ -72,7 +72,7 @@ def case_a_migration_gives_a_step_the_new_filter(test, kind, state):
 
     def deploy(version, output):
         head = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'fetch', 'version': version,
-                'metadata': {'pawl': {'defaults': 'safe'}} if state == 'incident' else {}}
+                'metadata': {} if state == 'incident' else {'pawl': {'defaults': 'standard'}}}
         tasks = only({**task, 'output': {'as': output}})
         test.pawl_ok('def', 'deploy', test.write('fetch.json',
                                                  json.dumps({'document': head, 'do': tasks})))

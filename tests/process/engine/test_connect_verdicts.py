@@ -415,7 +415,8 @@ def case_an_operation_warns_once_of_an_omitted_header(test):
 
 def case_a_scenario_shows_what_a_cluster_would(test):
     pay = call('bank', 'post', '/pay', headers={'Idempotency-Key': '${ .order }${ .line }'})
-    header = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'pay', 'version': '1.0.0'}
+    header = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'pay', 'version': '1.0.0',
+              'metadata': {'pawl': {'defaults': 'standard'}}}
     test.write('pay.json', json.dumps({'document': header, 'do': pay}))
     scenarios = test.write('pay.test.json', json.dumps({
         'definition': 'pay.json', 'steps': {'api.bank': {'output': {}}}, 'scenarios': {
@@ -489,7 +490,8 @@ def case_pawl_dev_prints_a_warning(test):
     test.environment['PAWL_CONNECTION'] = test.path('d', 'connection')
 
     test.pawl_ok('def', 'deploy', test.write('a.json', json.dumps({
-        'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': 'a', 'version': '1.0.0'},
+        'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': 'a', 'version': '1.0.0',
+                     'metadata': {'pawl': {'defaults': 'standard'}}},
         'do': call('chat', 'post', '/post')})))
     test.pawl_ok('wf', 'start', 'a', '--id', 'one', '--wait')
     wait_until('the warning', lambda: re.search(

@@ -41,7 +41,8 @@ class Supervised:
 
     def deploy(self, *names, version='1.0.0', tasks=None):
         for name in names:
-            head = f"{{ dsl: '1.0.3', namespace: default, name: {name}, version: '{version}' }}"
+            head = f"{{ dsl: '1.0.3', namespace: default, name: {name}, version: '{version}', " \
+                   f"metadata: {{pawl: {{defaults: standard}}}}}}"
             text = f'document: {head}\ndo: [ {tasks or DEFINITIONS[name]} ]\n'
             if name == 'scheduled':
                 text += 'schedule: { every: PT1S }\n'
@@ -158,8 +159,9 @@ def case_a_timer_quarantines_its_run(test, action, count):
 @pytest.mark.parametrize('count', [1, 3])
 def case_repeated_crashes_quarantine_a_version(test, count):
     nodes = Supervised(test, count)
-    hear = ('{ idle: { if: "${ .idle }", listen: { to: { one: { with: { type: more } } } } } }, '
-            '{ hear: { listen: { to: { one: { with: { type: go } } } } } }, ')
+    hear = ('{ idle: { if: "${ .idle }", listen: { to: { one: { with: { type: more }, '
+            'correlate: {} } } } } }, '
+            '{ hear: { listen: { to: { one: { with: { type: go }, correlate: {} } } } } }, ')
     nodes.deploy('good')
     nodes.deploy('bad', tasks=hear + DEFINITIONS['at-start'])
     nodes.deploy('bad', version='2.0.0-fix', tasks=hear + DEFINITIONS['good'])

@@ -121,7 +121,8 @@ def case_skip_what_nobody_does(test):
 def case_skip_a_workflow_that_it_runs(test):
     _shop(test, 1)
     with open(test.path('outer.yaml'), 'w') as file:
-        file.write("document: { dsl: '1.0.3', namespace: shop, name: outer, version: '1.0.0' }\n"
+        file.write("document: { dsl: '1.0.3', namespace: shop, name: outer, version: '1.0.0', "
+                   "metadata: {pawl: {defaults: standard}}}\n"
                    "do: [ { inner: { run: { workflow:\n"
                    "  { namespace: shop, name: saga, version: latest } } } } ]\n")
     test.pawl_ok('def', 'deploy', test.path('outer.yaml'))

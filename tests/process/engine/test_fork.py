@@ -6,7 +6,8 @@ import pytest
 from cluster import wait_until
 
 ORDER = """
-document: { dsl: '1.0.3', namespace: shop, name: order, version: '%s' }
+document: { dsl: '1.0.3', namespace: shop, name: order, version: '%s',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - reserve:
       call: stock.reserve
@@ -111,7 +112,8 @@ def case_failed_one_whose_id_is_taken(test):
 
 
 PARALLEL = """
-document: { dsl: '1.0.3', namespace: shop, name: parallel, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: parallel, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - both:
       fork:
@@ -126,7 +128,8 @@ do:
   - last: { call: stock.release, with: {} }
 """
 CHILD = """
-document: { dsl: '1.0.3', namespace: shop, name: child, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: child, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - pay: { call: late.pay, with: {} }
 """

@@ -19,7 +19,8 @@ do:
   - sum: {{ set: '${{ {SUMMED} }}' }}
 '''
 ENDLESS = '''
-document: { dsl: '1.0.3', namespace: default, name: endless, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: default, name: endless, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - again:
       try: [ { count: { set: '${ last(repeat(1)) }' } } ]

@@ -42,7 +42,8 @@ class Office:
         assert outcome.code != 0 and message in outcome.err, outcome.err
 
     def file(self, name, *tasks, version='1.0.0'):
-        document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': name, 'version': version}
+        document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': name, 'version': version,
+                    'metadata': {'pawl': {'defaults': 'standard'}}}
         with open(self.test.path('flow.json'), 'w') as file:
             json.dump({'document': document, 'do': list(tasks)}, file)
         return self.test.path('flow.json')
@@ -191,7 +192,8 @@ def _namespaces(office):
     for workflow in 'abc':
         office.open('ask', workflow)
     for namespace, after in (('bank-a', 'PT3H'), ('bank-b', 'PT2H'), ('vault', 'PT1H')):
-        document = {'dsl': '1.0.3', 'namespace': namespace, 'name': 'ask', 'version': '1.0.0'}
+        document = {'dsl': '1.0.3', 'namespace': namespace, 'name': 'ask', 'version': '1.0.0',
+                    'metadata': {'pawl': {'defaults': 'standard'}}}
         tasks = [{'ask': {**ASK, 'timeout': {'after': after}}}]
         test.pawl_ok('def', 'deploy', '-', stdin=json.dumps({'document': document, 'do': tasks}))
         test.pawl_ok('--connection', test.path('root'), 'wf', 'start', 'ask', '--id', 'far',

@@ -167,7 +167,7 @@ def case_the_guide_turns_an_exception_into_a_failure(test):
 def test_the_cli_encodes_the_values_of_baggage(test):
     test.cluster(1).form()
     document = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'noted', 'version': '1.0.0'}
-    tasks = [{'a': {'listen': {'to': {'one': {'with': {'type': 'go'}}}}}}]
+    tasks = [{'a': {'listen': {'to': {'one': {'with': {'type': 'go'}, 'correlate': {}}}}}}]
     test.pawl_ok('def', 'deploy', '-', stdin=json.dumps({'document': document, 'do': tasks}))
     typed = r'user=Zoë L, rate = 5% ;p=a b,path="a\b",kept=a%2Cb==,empty='
     encoded = 'user=Zo%C3%AB%20L, rate = 5%25 ;p=a%20b,path=%22a%5Cb%22,kept=a%2Cb==,empty='

@@ -14,7 +14,8 @@ FAILURES, WAIT_S = 5, 1
 
 # Who pays needs the bank, and who has a gift does not.
 SHOP = '''
-document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - which: { switch: [ { gift: { when: .card == null, then: reserve } } ] }
   - pay:
@@ -173,7 +174,8 @@ def case_a_breaker_opens_before_many_that_do_not_wait(test):
 
 
 LOOP = '''
-document: { dsl: '1.0.3', namespace: shop, name: loop, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: loop, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - pay: { call: payment.charge, output: { as: $input } }
   - more: { switch: [ { again: { when: .endless, then: pay } } ] }

@@ -7,14 +7,16 @@ import pytest
 from cluster import wait_until
 
 WRONG = """
-document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - reserve: { call: stock.reserve, with: {} }
   - charge: { call: payment.chrage, with: {} }
   - total: { set: { paid: '${ .amount | error }' } }
 """
 RIGHT = """
-document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.1.0' }
+document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.1.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - weigh: { call: stock.weigh, with: {} }
   - reserve: { call: stock.reserve, with: {} }
@@ -112,7 +114,8 @@ def case_one_that_is_at_no_task(test):
     test.use_node()
     for version in ('1.0.0', '1.1.0'):
         test.pawl_ok('def', 'deploy', test.write(f'{version}.yaml', f"""
-document: {{ dsl: '1.0.3', namespace: {test.shop}, name: order, version: '{version}' }}
+document: {{ dsl: '1.0.3', namespace: {test.shop}, name: order, version: '{version}',
+  metadata: {{pawl: {{defaults: standard}}}}}}
 do: [ {{ a: {{ set: {{ b: 1 }} }} }} ]
 output: {{ as: '${{ error("no") }}' }}
 """))
@@ -132,7 +135,7 @@ document:
   version: '{version}'
   metadata:
     designer: {{ fields: [ {fields} ] }}
-    pawl: {{ onMigrate: {{ updates: [ {{ as: . }} ] }} }}
+    pawl: {defaults: standard, { onMigrate: {{ updates: [ {{ as: . }} ] }} }}
 do:
   - open: {{ set: {{ request: {{}} }}, export: {{ as: . }} }}
   - pause: {{ wait: P1D }}

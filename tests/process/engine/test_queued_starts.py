@@ -7,7 +7,7 @@ from outcomes import expect, flow
 
 DEPOSIT = '{ do: [ { read: { call: read } }, { write: { call: write, with: { n: "${ . }" } } } ] }'
 WRITE = 'echo $(($(tr -dc 0-9) + 10)) | tee "$0"'
-LISTEN = '{ listen: { to: { one: { with: { type: go } } } } }'
+LISTEN = '{ listen: { to: { one: { with: { type: go }, correlate: {} } } } }'
 
 
 def queue(test, name, *words):

@@ -10,7 +10,8 @@ DENIED, WORKFLOW_FAILED, OVER_QUOTA = 6, 7, 9
 BEFORE, OPEN, TRIED = 10, 100, 200
 
 WORK = '''
-document: { dsl: '1.0.3', namespace: %s, name: work, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: %s, name: work, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do: [ { work: { call: work } } ]
 '''
 

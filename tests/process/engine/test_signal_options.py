@@ -5,8 +5,8 @@ from cluster import wait_until
 
 DESK = """document: { dsl: '1.0.3', namespace: default, name: desk, version: '1.0.0' }
 do:
-  - open: { listen: { to: { one: { with: { type: opened } } } } }
-  - ask: { listen: { to: { one: { with: { type: asked } } } } }
+  - open: { listen: { to: { one: { with: { type: opened }, correlate: {} } } } }
+  - ask: { listen: { to: { one: { with: { type: asked }, correlate: {} } } } }
   - work: { wait: P1D }
   - answer: { call: pawl.reply, with: { to: '${ .[0] }', by: '${ $workflow.input }' } }
 """

@@ -9,7 +9,8 @@ import pytest
 from cluster import wait_until
 
 DEFINITION = """
-document: { dsl: '1.0.3', namespace: default, name: one, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: default, name: one, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do: [ { only: { call: work } } ]
 """
 

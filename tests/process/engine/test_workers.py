@@ -9,7 +9,8 @@ from shop import Ledger, audit_ledgers
 RUNS = 6
 LEASE_S = 5
 HURRY = f'''
-document: {{ dsl: '1.0.3', namespace: shop, name: hurry, version: '1.0.0' }}
+document: {{ dsl: '1.0.3', namespace: shop, name: hurry, version: '1.0.0',
+  metadata: {{pawl: {{defaults: standard}}}}}}
 do:
   - up: {{ call: hurry.up, timeout: {{ after: PT{STALL_S}S }} }}
 '''

@@ -9,7 +9,7 @@ from cluster import ROOT, Node, wait_until
 from hooks import Hooks
 from stub import Stub
 
-HEAD = {'dsl': '1.0.3', 'namespace': 'default'}
+HEAD = {'dsl': '1.0.3', 'namespace': 'default', 'metadata': {'pawl': {'defaults': 'standard'}}}
 PUBLIC = 'https://hooks.example.com'
 HOOKS = '''namespace: other
 callbacks: true

@@ -18,7 +18,8 @@ TOKEN = f'{MARK}+w/k:7='
 ESCAPED = urllib.parse.quote(TOKEN, safe='')
 SECRET = {'env': 'NOTICE_TOKEN'}
 GUIDE = pathlib.Path(ROOT, 'docs/guides/webhooks.md')
-NOTICE = """document: { dsl: '1.0.3', namespace: default, name: notice, version: '1.0.0' }
+NOTICE = """document: { dsl: '1.0.3', namespace: default, name: notice, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do: [ { same: { set: '${ . }' } } ]
 """
 

@@ -23,7 +23,7 @@ pytestmark = pytest.mark.kafka
 # A producer notices soon that a topic is allowed again. The interval does not divide the 3 seconds
 # for which the mock delays a join: a refresh at that time can make a consumer join again.
 REFRESH = {'topic.metadata.refresh.interval.ms': 700, 'metadata.max.age.ms': 900_000}
-HOLD = 'do: [ { hold: { listen: { to: { one: { with: { type: never } } } } } } ]'
+HOLD = 'do: [ { hold: { listen: { to: { one: { with: { type: never }, correlate: {} } } } } } ]'
 STRICT = 'input: { schema: { document: { type: string } } }\n' + PLAIN
 RULES = '''
 in:

@@ -67,7 +67,7 @@ def test_the_table_of_alerts_is_current() -> None:
 def deploy(test: Test, name: str, task: object, when: object, **options: str) -> None:
     test.pawl_ok('def', 'deploy', '-', stdin=json.dumps({
         'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': '1.0.0',
-                     'metadata': {'pawl': {'schedule': options}}},
+                     'metadata': {'pawl': {'defaults': 'standard', 'schedule': options}}},
         'schedule': when, 'do': [{'only': task}]}))
 
 
@@ -113,7 +113,7 @@ def case_every_start_that_an_outage_omits_is_counted(test: Test) -> None:
 def case_an_independent_child_that_cannot_start_raises_an_alert(test: Test) -> None:
     [node] = test.watched(1).form().nodes
     child = {'namespace': 'default', 'name': 'child', 'version': '1.0.0'}
-    unusable = {'pawl': {'attributes': {'sku': '${ [.] }'}}}
+    unusable = {'pawl': {'defaults': 'standard', 'attributes': {'sku': '${ [.] }'}}}
     test.pawl_ok('def', 'deploy', '-', stdin=json.dumps({
         'document': {'dsl': '1.0.3', **child, 'metadata': unusable},
         'do': [{'only': {'set': {'x': 1}}}]}))

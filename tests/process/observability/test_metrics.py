@@ -26,7 +26,8 @@ from traces import Receiver, Traces, get
 
 PROMTOOL = os.path.join(ROOT, 'build', 'tools', 'promtool')
 RULES = os.path.join(ROOT, 'packaging', 'prometheus', 'alerts.yaml')
-ORDER = '''document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0' }
+ORDER = '''document: { dsl: '1.0.3', namespace: shop, name: order, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do: [pay: { call: pay, with: { ok: '${ .ok }' } }]
 '''
 STUCK = ORDER.replace('order', 'stuck').replace('pay', 'ship')
@@ -288,7 +289,8 @@ def load(gateway, stop):
 
 def check_alerts_of_losses(test, cluster, gateway, prometheus):
     api = Api(gateway)
-    api.deploy("document: {dsl: 1.0.3, namespace: shop, name: lost, version: 1.0.0}\n"
+    api.deploy("document: {dsl: 1.0.3, namespace: shop, name: lost, version: 1.0.0, "
+               "metadata: {pawl: {defaults: standard}}}\n"
                'do: [lost: {call: lost}]')
     api.start('lost', 'lost')
     Worker(api, 'lost').take()

@@ -41,7 +41,8 @@ cat'''
 
 
 def deploy(test, name, tasks, version='1.0.0'):
-    document = {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': version}
+    document = {'dsl': '1.0.3', 'namespace': 'default', 'name': name, 'version': version,
+                'metadata': {'pawl': {'defaults': 'standard'}}}
     test.pawl_ok('def', 'deploy',
                  test.write(f'{name}.json', json.dumps({'document': document, 'do': tasks})))
 
@@ -203,7 +204,7 @@ def case_spans_after_repairs(test):
 
 
 def on_event(name):
-    return {'listen': {'to': {'one': {'with': {'type': name}}}}}
+    return {'listen': {'to': {'one': {'with': {'type': name}, 'correlate': {}}}}}
 
 
 def wait_for_event(test, workflow, name):

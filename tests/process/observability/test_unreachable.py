@@ -15,7 +15,8 @@ class Steps:
     def __init__(self, test: Any, step_type: str, arguments: Any) -> None:
         self.test, self.count = test, 0
         test.pawl_ok('def', 'deploy', '-', stdin=json.dumps({
-            'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': 'd', 'version': '1.0.0'},
+            'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': 'd', 'version': '1.0.0',
+                         'metadata': {'pawl': {'defaults': 'standard'}}},
             'do': [{'only': {'call': step_type, 'with': arguments}}]}))
 
     def succeeds(self) -> bool:

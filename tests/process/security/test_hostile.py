@@ -17,7 +17,8 @@ from stranger import (APPEND, COMMAND, CONFIGURATION, DEPLOY, HELLO, INIT, NOOP,
                       PEER_RAFT, REQUEST, SHOW, START, STATUS, Gone, Stranger, entry, frame,
                       peer_hello, raft_message)
 
-HEAD = "document: {dsl: '1.0.3', namespace: default, name: %s, version: '1.0.0'}\n"
+HEAD = "document: {dsl: '1.0.3', namespace: default, name: %s, version: '1.0.0', " \
+       "metadata: {pawl: {defaults: standard}}}\n"
 LIGHT = HEAD % 'light' + 'do:\n  - a: {set: {done: true}}\n'
 UNAUTHENTICATED = 64
 # Harm that blocks the leader this long deposes it, and fails the case; a busy machine does not.

@@ -38,7 +38,7 @@ def test_the_recipe_erases_runs_schedules_and_files(test: Any) -> None:
 
     scan, photo, draft, foreign = (machine.pawl('file', 'put', test.write('upload', text))
                                    for text in ('scan', 'photo', 'draft', 'foreign'))
-    hear = {'listen': {'to': {'one': {'with': {'type': 'photo'}}}}}
+    hear = {'listen': {'to': {'one': {'with': {'type': 'photo'}, 'correlate': {}}}}}
     machine.deploy('default', 'check', hear, output={'as': '{}'})
     machine.pawl('def', 'deploy', test.write('order.yaml', ORDER))
     for name, customer, file in ('a', 4711, scan), ('b" x=y', 4711, draft), ('c', 1, foreign):

@@ -29,7 +29,7 @@ RULES = [
 ONCE = 'do: [ copy: { set: { got: "${ . }" } } ]'
 COLLECT = """do:
   - next:
-      listen: { to: { one: { with: { type: item, source: /sql/shop } } } }
+      listen: { to: { one: { with: { type: item, source: /sql/shop }, correlate: {} } } }
       export: { as: '{ items: ($context.items + [ .[0].n ]) }' }
   - more: { switch: [ again: { when: '.[0].n != null', then: next } ] }
   - all: { set: { items: '${ $context.items[:-1] }' } }"""

@@ -49,7 +49,8 @@ class Store:
 
 
 def deploy(test: Any, name: str, namespace: str = 'default', **tasks: Any) -> None:
-    document = {'dsl': '1.0.3', 'namespace': namespace, 'name': name, 'version': '1.0.0'}
+    document = {'dsl': '1.0.3', 'namespace': namespace, 'name': name, 'version': '1.0.0',
+                'metadata': {'pawl': {'defaults': 'standard'}}}
     text = json.dumps({'document': document, 'do': [{key: task} for key, task in tasks.items()]})
     test.pawl_ok('def', 'deploy', test.write(f'{name}.json', text))
 

@@ -8,9 +8,10 @@ document: { dsl: '1.0.3', namespace: default, name: one, version: '1.0.0' }
 do: [ { only: { call: work } } ]
 """
 RENTAL = """
-document: { dsl: '1.0.3', namespace: default, name: rental, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: default, name: rental, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
-  - back: { listen: { to: { one: { with: { type: returned } } } }, timeout: { after: '${ . }' } }
+  - back: { listen: { to: { one: { with: { type: returned }, correlate: {} } } }, timeout: { after: '${ . }' } }
 """
 
 

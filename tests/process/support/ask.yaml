@@ -1,5 +1,6 @@
 # A payment that asks a person when its retries are exhausted.
-document: { dsl: '1.0.3', namespace: shop, name: ask, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: ask, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - pay:
       try:

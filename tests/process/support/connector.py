@@ -29,7 +29,8 @@ class Shop:
         """Of one definition; its name."""
         self.count += 1
         name = f'd{self.count}'
-        head = {'dsl': '1.0.3', 'namespace': self.test.namespace, 'name': name, 'version': '1.0.0'}
+        head = {'dsl': '1.0.3', 'namespace': self.test.namespace, 'name': name, 'version': '1.0.0',
+                'metadata': {'pawl': {'defaults': 'standard'}}}
         definition = {'document': head, 'do': tasks, **({'use': use} if use else {})}
         self.test.pawl_ok('def', 'deploy', self.test.write(f'{name}.json', json.dumps(definition)))
         return name

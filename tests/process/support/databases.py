@@ -477,7 +477,8 @@ class SqlService:
     def deploy(self, tasks: Sequence[Json], document: Json = None) -> str:
         self.count += 1
         name = f'd{self.count}'
-        head = {'dsl': '1.0.3', 'namespace': self.test.namespace, 'name': name, 'version': '1.0.0'}
+        head = {'dsl': '1.0.3', 'namespace': self.test.namespace, 'name': name, 'version': '1.0.0',
+                'metadata': {'pawl': {'defaults': 'standard'}}}
         self.test.pawl_ok('def', 'deploy', self.test.write(
             f'{name}.json', json.dumps({'document': {**head, **(document or {})}, 'do': tasks})))
         return name

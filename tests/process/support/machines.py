@@ -137,7 +137,8 @@ class Machine:
         return {at['name']: at['permissions'] for at in self.pawl('auth', 'ls')['credentials']}
 
     def deploy(self, namespace: str, name: str, task: dict[str, Any], **more: Any) -> None:
-        document = {'dsl': '1.0.3', 'namespace': namespace, 'name': name, 'version': '1.0.0'}
+        document = {'dsl': '1.0.3', 'namespace': namespace, 'name': name, 'version': '1.0.0',
+                    'metadata': {'pawl': {'defaults': 'standard'}}}
         text = json.dumps({'document': document, 'do': [{'only': task}], **more})
         self.pawl('def', 'deploy', self.test.write(f'{name}.json', text))
 

@@ -27,7 +27,7 @@ SERVICES = {'kafka', 'outbox', 'row', 'mail'}
 REJECTED = 'rejected'  # in messages that never reach a run
 ERROR = {'type': 'https://example.com/declined', 'status': 402, 'retryable': False,
          'title': 'zqtitle', 'detail': 'zqdetail', 'message': 'zqmessage', 'data': ['zqdata']}
-SAFE = 'defaults: safe'
+SAFE, STANDARD = 'defaults: safe', 'defaults: standard'
 DEFINITIONS = {
     'order': (SAFE + ", attributes: {customer: '${ .customer }'}", """
         - book:
@@ -36,7 +36,7 @@ DEFINITIONS = {
             metadata: {pawl: {compensate: {call: unbook, with: {room: '${ $output.room }'}}}}
         - pay: {call: pay, with: {room: '${ $context.room }'}}
         - hear: {listen: {to: {one: {with: {type: note}, correlate: {}}}}}"""),
-    'plain': ('', '[pay: {call: plain}]'),
+    'plain': (STANDARD, '[pay: {call: plain}]'),
     'again': (SAFE, """
         - persist:
             try: [pay: {call: again}]

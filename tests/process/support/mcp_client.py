@@ -31,7 +31,7 @@ def definition(name, tasks='[a: {set: {echo: "${ . }"}}]', *, version='1.0.0', t
                schema=None, **document):
     """Returns the text of a definition in the namespace shop."""
     head = {'dsl': '1.0.3', 'namespace': 'shop', 'name': name, 'version': version,
-            'metadata': {'pawl': {'tool': tool}}, **document}
+            'metadata': {'pawl': {'tool': tool, 'defaults': 'standard'}}, **document}
     checked = '' if schema is None else f'input: {json.dumps({"schema": {"document": schema}})}\n'
     return f'document: {json.dumps(head)}\n{checked}do: {tasks}\n'
 

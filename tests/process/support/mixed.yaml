@@ -2,6 +2,7 @@
 # when its outcome is unknown.
 document:
   dsl: '1.0.3'
+  metadata: { pawl: { defaults: standard } }
   namespace: default
   name: mixed
   version: '1.0.0'

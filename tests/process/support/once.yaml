@@ -1,6 +1,7 @@
 # One step that may run at most once, whatever happens to its worker.
 document:
   dsl: '1.0.3'
+  metadata: { pawl: { defaults: standard } }
   namespace: shop
   name: once
   version: '1.0.0'

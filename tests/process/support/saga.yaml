@@ -1,4 +1,5 @@
-document: { dsl: '1.0.3', namespace: shop, name: saga, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: saga, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 timeout: { after: PT10M }
 do:
   - room: { call: room.book, with: {}, metadata: { pawl: { compensate: { call: room.cancel } } } }

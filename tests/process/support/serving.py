@@ -10,7 +10,7 @@ SHOP = '/v1/namespaces/shop'
 DEFINITIONS = {
     'echo': '[ {a: {set: {echo: "${ . }"}}} ]',
     'fail': '[ {a: {raise: {error: {type: "https://example.com/no", status: 402, title: No}}}} ]',
-    'await': '[ {a: {listen: {to: {one: {with: {type: go}}}}}}, {b: {set: {done: true}}} ]',
+    'await': '[ {a: {listen: {to: {one: {with: {type: go}, correlate: {}}}}}}, {b: {set: {done: true}}} ]',
 }
 
 
@@ -18,7 +18,8 @@ def open_shop(test, *options, **named):
     """Returns a gateway to one node with the definitions above. Options make it the case's own."""
     test.use_node(worker_lease='10m')
     files = [test.write(f'shop-{name}.yaml', (
-        f'document: {{dsl: 1.0.3, namespace: {test.shop}, name: {name}, version: 1.0.0}}\n'
+        f'document: {{dsl: 1.0.3, namespace: {test.shop}, name: {name}, version: 1.0.0, ' \
+        f'metadata: {{pawl: {{defaults: standard}}}}}}\n'
         f'do: {tasks}\n')) for name, tasks in DEFINITIONS.items()]
     test.pawl_ok('def', 'deploy', *files)
 

@@ -1,5 +1,6 @@
 # A place to wait for each reason that there is.
-document: { dsl: '1.0.3', namespace: shop, name: why, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: shop, name: why, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - which:
       switch:

@@ -300,7 +300,8 @@ def case_names_and_runs(test):
 
 
 SAGA = '''
-document: { dsl: '1.0.3', namespace: default, name: saga, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: default, name: saga, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - book: { call: shell.book, metadata: { pawl: { compensate: { call: shell.undo } } } }
   - pay: { call: nobody.serves }
@@ -353,7 +354,8 @@ def case_wrong_ports(test):
 
 
 LOOP = '''
-document: { dsl: '1.0.3', namespace: default, name: loop, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: default, name: loop, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - next: { set: { i: '${ (.i // 0) + 1 }' } }
   - more:
@@ -494,7 +496,8 @@ OUTCOMES = (  # what a program does, and the error that its step has
 
 SHELL = 'import json, os, sys; os.execvp("sh", ["sh", "-c", json.load(sys.stdin)["script"]])'
 RETRIED = '''
-document: { dsl: '1.0.3', namespace: default, name: retried, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: default, name: retried, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - work:
       try:

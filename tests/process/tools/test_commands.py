@@ -125,7 +125,8 @@ def _steps(story):
     """The outcomes arrive while a worker still holds the steps."""
     keys, source = story.test.path('keys'), story.test.path('scan.yaml')
     with open(source, 'w') as file:
-        file.write("document: {dsl: '1.0.3', namespace: shop, name: scan, version: '1.0.0'}\n"
+        file.write("document: {dsl: '1.0.3', namespace: shop, name: scan, version: '1.0.0', "
+                   "metadata: {pawl: {defaults: standard}}}\n"
                    'do: [{scan: {call: file.scan}}]')
     story(f'def deploy {source}')
     story.begin('scanner', 'run --type file.scan --concurrency 2 --grace 1s -- sh -c '
@@ -226,7 +227,8 @@ def _limits(story):
 def _connector(story, test):
     shop = Stub({'/': lambda asked: (200, {}, 'hello')})
     path = test.write('call.yaml', f'''
-document: {{ dsl: '1.0.3', namespace: shop, name: call, version: '1.0.0' }}
+document: {{ dsl: '1.0.3', namespace: shop, name: call, version: '1.0.0',
+  metadata: {{pawl: {{defaults: standard}}}}}}
 do: [ {{ ask: {{ call: http, with: {{ method: get, endpoint: '{shop.at('/')}' }} }} }} ]
 ''')
     story.begin('connector', 'connect http --allow private')

@@ -121,14 +121,16 @@ def case_a_first_call(test):
                  '/jobs': lambda asked: (202, {}, '')})
     dev = Dev(test, environment={'PAWL_CONNECT_CALLBACK_URL': 'https://hooks.example.com'}).ready()
     test.pawl_ok('def', 'deploy', test.write('pets.yaml', f'''
-document: {{ dsl: '1.0.3', namespace: default, name: pets, version: '1.0.0' }}
+document: {{ dsl: '1.0.3', namespace: default, name: pets, version: '1.0.0',
+  metadata: {{pawl: {{defaults: standard}}}}}}
 do:
   - pet: {{ call: http, with: {{ method: get, endpoint: '{shop.at('/pet/')}{{id}}' }} }}
 '''))
     outcome = test.pawl_ok('wf', 'start', 'pets', '-i', '{"id":7}', '--wait')
     test.check('call: http works', '{"name":"Rex"}' in outcome.out, outcome)
     test.pawl_ok('def', 'deploy', test.write('job.yaml', f'''
-document: {{ dsl: '1.0.3', namespace: default, name: job, version: '1.0.0' }}
+document: {{ dsl: '1.0.3', namespace: default, name: job, version: '1.0.0',
+  metadata: {{pawl: {{defaults: standard}}}}}}
 use: {{ secrets: [ done ] }}
 do:
   - job:

@@ -60,8 +60,7 @@ def test_an_acceptance_covers_one_warning_in_one_place(test):
         (definition(STEP | {'metadata': {'lint': {'rules': 'of another tool'}}}), []),
         (definition(STEP | {'metadata': {'lint': 'of another tool'}}), []),
         (definition(*twice, use={'functions': {'f': {'do': [{'inner': patient}]}}}), []),
-        (definition(STEP, metadata={}), ['missing-safe-defaults']),
-        (definition(STEP, metadata=accept('missing-safe-defaults')), []),
+        (definition(STEP, metadata={}), []),
         (definition({'wait': 'PT1S'}, metadata={}), []),
     ]:
         outcome = test.pawl('def', 'lint', '--strict', '-', stdin=source)

@@ -1,4 +1,4 @@
-"""A project of `pawl init` requires safe defaults, and is the product that the manual describes."""
+"""A project of `pawl init` is the product that the manual describes."""
 import json
 import pathlib
 import re
@@ -10,7 +10,6 @@ import yaml
 import names
 from cluster import ROOT, wait_until
 
-SAFE = {'pawl': {'defaults': 'safe'}}
 HEADER = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'fragment', 'version': '1.0.0'}
 SAGA = '''
 document: { dsl: '1.0.3', namespace: default, name: saga, version: '1.0.0',
@@ -77,20 +76,19 @@ def test_the_output_has_the_fields_that_the_manual_names(test, dev):
     assert list(filter(names.wire_pattern(names.read_table()).fullmatch, fields)) == []
 
 
-def test_a_save_follows_the_line_in_the_file(test, dev):
-    settings = pathlib.Path(test.path('orders/pawl.yaml'))
+def test_a_saved_definition_without_defaults_is_safe(test, dev):
     assert 'hello, Ada' in test.pawl_ok('wf', 'start', 'sample', '-i', '{"name": "Ada"}',
                                         '--wait').out
     test.write('orders/workflows/plain.json',
-               json.dumps({'document': HEADER, 'do': [{'only': {'set': {'done': True}}}]}))
-    wait_until('the rejection', lambda: 'this cluster requires safe defaults' in dev.log())
-
-    settings.write_text(settings.read_text().replace('defaults: safe\n', ''))
+               json.dumps({'document': HEADER, 'do': [{'only': {'set': '${ error }'}}]}))
     wait_until('the deployment', lambda: 'deployed default/fragment@' in dev.log())
+
+    test.pawl('wf', 'start', 'fragment', '--id', 'plain')
+    assert test.pawl_ok('wf', 'show', 'plain', '-o', 'json').json['status'] == 'paused'
 
 
 def shown_definitions():
-    """Yields each definition of the examples and the manual. A fragment gets a safe document."""
+    """Yields each definition of the examples and the manual. A fragment gets a document."""
     examples = sorted(pathlib.Path(ROOT, 'examples').rglob('*.yaml'))
     texts = [(path, path.read_text()) for path in examples if 'node_modules' not in path.parts]
     texts += [(page, textwrap.dedent(block)) for page in pages()
@@ -100,9 +98,9 @@ def shown_definitions():
         if re.search(r'^document:', text, re.M) and re.search(r'^do:', text, re.M):
             yield path, text
         elif re.search(r'^do:', text, re.M):
-            yield path, yaml.safe_dump({'document': HEADER | {'metadata': SAFE}}) + text
+            yield path, yaml.safe_dump({'document': HEADER}) + text
         elif re.match(r'(#.*\n)*- ', text):
-            yield path, yaml.safe_dump({'document': HEADER | {'metadata': SAFE}}) + 'do:\n' + text
+            yield path, yaml.safe_dump({'document': HEADER}) + 'do:\n' + text
 
 
 def test_the_cluster_accepts_the_definitions_of_the_manual_and_the_examples(test, dev):
@@ -115,10 +113,8 @@ def test_the_cluster_accepts_the_definitions_of_the_manual_and_the_examples(test
 
     outcomes = {path: test.pawl('def', 'deploy', path) for path in files}
     rejected = [path for path, outcome in outcomes.items() if outcome.code != 0]
-    assert [path for path in rejected if 'requires safe defaults' in outcomes[path].err] == []
     assert len(rejected) < len(files) / 4
 
-    # The others are incomplete fragments or shown mistakes, so the setting is not their cause.
+    # The others are incomplete fragments or shown mistakes, which lint reports too.
     for path in rejected:
-        pathlib.Path(path).write_text(files[path].replace('defaults: safe', 'onFault: compensate'))
         assert test.pawl('def', 'lint', path).code != 0, files[path]

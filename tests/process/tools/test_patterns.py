@@ -18,15 +18,11 @@ def test_every_pattern_has_scenarios_and_is_in_the_guide():
         assert any(definition.name in path.read_text() for path in SCENARIOS), definition
 
 
-def test_every_definition_for_users_has_safe_defaults():
-    places = ('README.md', 'docs/*.md', 'docs/guides/*.md', 'docs/operating/*.md', 'sdk/*/*.md',
-              'examples/*/*.yaml', 'examples/*/*.md', 'programs/gateway/api/*.yaml',
-              'programs/cli/dev_gateway.c', 'console/src/designer/drafts.ts',
-              'docs/reference/clients.md')
-    headers = [(path, header) for place in places for path in ROOT.glob(place)
-               for header in re.findall(r'\bdsl: .*?(?:\bdo:|```)', path.read_text(), re.S)]
-    assert len(headers) >= 60
-    assert [path for path, header in headers if 'defaults: safe' not in header] == []
+def test_no_page_or_example_states_the_default():
+    paths = [ROOT / 'README.md', *ROOT.glob('docs/**/*.md'), *ROOT.glob('examples/*/*.md'),
+             *ROOT.glob('examples/*/*.yaml'), *ROOT.glob('examples/starter/*/*.yaml')]
+    assert len(paths) > 100
+    assert [path for path in paths if re.search('defaults: safe', path.read_text())] == []
 
 
 def case_a_scenario_fails_on_other_attributes(test, tmp_path):
@@ -57,7 +53,7 @@ document:
   metadata: { pawl: { attributes: { stage: new }, record: [ arguments ] } }
 do:
   - changes:
-      listen: { to: { any: [ { with: { type: changed } } ] } }
+      listen: { to: { any: [ { with: { type: changed }, correlate: {} } ] } }
       metadata: { pawl: { gather: { quiet: P1D, count: 2 } } }
   - mark: { call: pawl.attributes, with: { stage: ready } }
   - push: { call: crm.sync, with: { at: '${ 0 | strftime("%R"; "Asia/Tokyo") }', all: '${ . }' } }

@@ -51,8 +51,8 @@ def test_the_pipeline_checks_compares_and_deploys(test):
 
     unsafe = top / 'workflows' / 'unsafe.yml'
     unsafe.write_text('document: { dsl: 1.0.3, namespace: shop, name: unsafe, version: 1.0.0 }\n'
-                      'do: [ a: { call: a, timeout: { after: PT1M } } ]')
-    assert 'missing-safe-defaults' in run(DEPLOY, 1, 'ci-deploy')
+                      'do: [ a: { call: pawl.human, with: { title: t, groups: [g] } } ]')
+    assert 'no-timeout' in run(DEPLOY, 1, 'ci-deploy')
     unsafe.unlink()
 
     assert 'a new definition' in run(PLAN, credential='ci-plan')

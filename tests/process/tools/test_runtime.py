@@ -21,7 +21,8 @@ SERVICE_LINKS = {f'{service}_{name}': value
                      'SERVICE_PORT': '4780', 'SERVICE_PORT_HTTP': '4780',
                      'PORT_4780_TCP': 'tcp://10.96.0.7:4780', 'PORT_4780_TCP_PORT': '4780'}.items()}
 DEFINITION = """
-document: {dsl: '1.0.3', namespace: shop, name: both, version: '1.0.0'}
+document: {dsl: '1.0.3', namespace: shop, name: both, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 use: {secrets: [word]}
 do:
   - work: {call: work}

@@ -1,7 +1,8 @@
 """What the guides say about refunds and deadlines, as scenarios of `pawl def test`."""
 import pytest
 
-HEAD = "document: { dsl: '1.0.3', namespace: default, name: stay, version: '1.0.0' }\ndo:\n"
+HEAD = "document: { dsl: '1.0.3', namespace: default, name: stay, version: '1.0.0', " \
+       "metadata: {pawl: {defaults: standard}}}\ndo:\n"
 CHARGE = '  - charge: { call: charge, metadata: { pawl: { compensate: { call: refund } } } }\n'
 WAIT = '  - pause: { wait: PT1H }\n'
 REFUND = '''  - back:
@@ -9,7 +10,7 @@ REFUND = '''  - back:
       metadata: { lint: { accept: { repeated-compensation: A test. } } }
 '''
 LISTEN = """  - arrival:
-      listen: { to: { one: { with: { type: arrived } } } }
+      listen: { to: { one: { with: { type: arrived }, correlate: {} } } }
       timeout: { after: '${ $workflow.input.deadline }' }
 """
 CANCELLED = '{ cancel: { after: PT5M }, expect: { status: cancelled, compensations: [%s] } }'

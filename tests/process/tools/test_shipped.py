@@ -21,7 +21,8 @@ double cbrt(double x)
     return x;
 }
 """
-ROOTS = """document: { dsl: '1.0.3', namespace: default, name: roots, version: '1.0.0' }
+ROOTS = """document: { dsl: '1.0.3', namespace: default, name: roots, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - first: { set: { now: '${ .now | cbrt }', later: '${ .later }' } }
   - nap: { wait: PT0.1S }

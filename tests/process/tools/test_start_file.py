@@ -6,7 +6,8 @@ from typing import Any
 import pytest
 from cluster import wait_until
 
-DEFINITION = '''document: {dsl: 1.0.3, namespace: default, name: row, version: 1.0.0}
+DEFINITION = '''document: {dsl: 1.0.3, namespace: default, name: row, version: 1.0.0,
+  metadata: {pawl: {defaults: standard}}}
 input: {schema: {document: {type: object}}}
 do: [{rest: {if: '${ .rests }', wait: PT1H}}]
 '''

@@ -8,7 +8,7 @@ foreach(call endpoint_open sigtimedwait log_stop_waiting
   credential_locate_cluster pawl_credential_list pawl_credential_create pawl_credential_delete
   serve_record_ask credential_extend_ask pawl_change_members sandbox_can_renew
   pawl_cluster_status path_inspect path_inspect_folder paths_settle bounded_call
-  retention_suspend_ask defaults_require_ask
+  retention_suspend_ask
   pawl_retention pawl_retention_set pawl_quota pawl_limit clock_gettime randombytes_random
   randombytes_buf geteuid sandbox_confines_signals sandbox_problem log_print log_plain
   thread_start_detached pause_ms child_start kill waitpid tcp_reserve tcp_connect tcp_listen)

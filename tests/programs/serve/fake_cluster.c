@@ -178,12 +178,6 @@ WRAP(enum pawl_error, retention_suspend_ask, struct pawl *pawl, const char *spac
                   answer_out, diag);
 }
 
-WRAP(enum pawl_error, defaults_require_ask, struct pawl *pawl, bool are_required,
-     struct pawl_diag *diag)
-{
-    return are_required ? change(pawl, "require safe defaults", NULL, diag) : PAWL_OK;
-}
-
 WRAP(enum pawl_error, pawl_quota, struct pawl *pawl, const struct pawl_quota *quota, RESULT)
 {
     return change(pawl, FORMAT("quota %s", quota->quota_json), answer_out, diag);

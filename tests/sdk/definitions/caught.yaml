@@ -1,4 +1,5 @@
-document: { dsl: '1.0.3', namespace: default, name: caught, version: '1.0.0' }
+document: { dsl: '1.0.3', namespace: default, name: caught, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}}
 do:
   - guard:
       try:

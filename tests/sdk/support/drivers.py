@@ -131,7 +131,8 @@ class Client:
 
     def deploy_task(self, name, **task):
         """Deploy a definition of one task, by default a call of the step type `name`."""
-        document = {'dsl': '1.0.3', 'namespace': self.namespace, 'name': name, 'version': '1.0.0'}
+        document = {'dsl': '1.0.3', 'namespace': self.namespace, 'name': name, 'version': '1.0.0',
+                    'metadata': {'pawl': {'defaults': 'standard'}}}
         self.call('deploy', source=json.dumps(
             {'document': document, 'do': [{'only': task or {'call': name}}]}))
 

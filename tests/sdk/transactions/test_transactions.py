@@ -112,7 +112,8 @@ class Bank:
 
     def start(self, task: Json) -> str:
         name = f'w{next(self.numbers)}'
-        head = {'dsl': '1.0.3', 'namespace': self.test.namespace, 'name': name, 'version': '1.0.0'}
+        head = {'dsl': '1.0.3', 'namespace': self.test.namespace, 'name': name, 'version': '1.0.0',
+                'metadata': {'pawl': {'defaults': 'standard'}}}
         text = json.dumps({'document': head, 'do': [{'only': task}]})
         self.test.pawl_ok('def', 'deploy', self.test.write(f'{name}.json', text))
         self.test.pawl_ok('wf', 'start', name, '--id', name)
@@ -373,7 +374,8 @@ def test_a_rollback_leaves_a_doubt_unless_the_handler_states_its_effect(test):
 def test_a_correct_handler_passes_the_fault_rollback(test, service):
     """The steps have no retries. The second runs at most once, so its work must not be repeated."""
     bank = Bank(test, service, 'postgresql', has_node=False)
-    head = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'pay', 'version': '1.0.0'}
+    head = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'pay', 'version': '1.0.0',
+            'metadata': {'pawl': {'defaults': 'standard'}}}
     tasks = [{'first': deposit()},
              {'second': deposit() | {'metadata': {'pawl': {'atMostOnce': True}}}}]
     definition = test.write('pay.json', json.dumps({'document': head, 'do': tasks}))

@@ -94,8 +94,8 @@ static void a_migration_corrects_it(void **state)
 static void always_covers_one_task_of_one_version(void **state)
 {
     (void)state;
-    start(PLAIN DO(TASK("each", "for: { in: '[1, 2, 3]' }, do: [ " CHECKED("a") " ]")
-                          CHECKED("b")));
+    start(
+        PLAIN DO(TASK("each", "for: { in: '[1, 2, 3]' }, do: [ " CHECKED("a") " ]") CHECKED("b")));
     ACCEPT();
     step_complete("/a/");
     STOPPED(); /* the second item */
@@ -193,7 +193,7 @@ static void an_event_stops_only_the_run_that_takes_it(void **state)
 {
     (void)state;
     start(PLAIN DO(TASK("hear", "listen: { to: { one: { with: { type: paid, "
-                                   "data: '${ .sum > 1 }' } } } }") WORK("a")));
+                                "data: '${ .sum > 1 }' } } } }") WORK("a")));
     driver_signal("w", "{ \"type\": \"paid\", \"id\": \"1\", \"data\": {} }");
     INCIDENTS("");
     driver_signal("w", "{ \"type\": \"paid\", \"id\": \"2\", \"data\": { \"sum\": \"0\" } }");

@@ -221,8 +221,8 @@ static void a_fork_omits_an_inherited_compensation(bool is_wrong)
 static void a_compensation_with_an_operators_arguments_is_unfinished(bool is_wrong)
 {
     start(PLAIN DO(TASK("a", "call: " EFFECT_APPLY ", with: { item: 1 }, metadata: { pawl: "
-                                "{ compensate: { call: " EFFECT_REVERT
-                                ", with: { n: '${ $output + 1 }' } } } }") REST));
+                             "{ compensate: { call: " EFFECT_REVERT
+                             ", with: { n: '${ $output + 1 }' } } } }") REST));
     succeed("/a/");
     operate(CONTROL_CANCEL);
     ACCEPTED(CONTROL_SET, .input = value_of("{\"n\": 7}"));
@@ -418,7 +418,7 @@ static void a_large_late_success_is_overlooked(bool is_wrong)
 {
     falsify = is_wrong ? large_value_drop : NULL;
     start(PLAIN DO(TASK("a", "call: " EFFECT_APPLY ", metadata: { pawl: { compensate: { call: "
-                                "unserved }, compensateOn: [unknown] } }")));
+                             "unserved }, compensateOn: [unknown] } }")));
     const struct world_handout attempt = *step_find("/a/");
     books_perform(&books, attempt.handout.run, &attempt.handout.fence);
     operate(CONTROL_CANCEL);

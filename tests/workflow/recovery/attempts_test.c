@@ -55,8 +55,7 @@ static void test_a_step_that_is_given_back_keeps_its_attempt(void **state)
 static void test_a_timeout_in_the_queue_spends_the_attempt_of_a_returned_step(void **state)
 {
     (void)state;
-    steps_start(
-        PLAIN DO(GUARD(TIMED, "retry: { delay: PT5S, limit: { attempt: { count: 1 } } }")));
+    steps_start(PLAIN DO(GUARD(TIMED, "retry: { delay: PT5S, limit: { attempt: { count: 1 } } }")));
     worker_serve("other");
     assert_int_equal(step_report("/a/", (struct msg_report){.outcome = REPORT_RETURNED}), PAWL_OK);
     driver_advance_ms(9000);

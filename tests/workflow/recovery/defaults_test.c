@@ -6,7 +6,7 @@
 #include "workflow/definition/defaults.h"
 #include "workflow/definition/read/node.h"
 
-#define STANDARD STANDARD_HEAD("w", "1.0.0")
+#define STANDARD       STANDARD_HEAD("w", "1.0.0")
 #define BODY           DO(WORK("a"))
 #define WITH(metadata) DRIVER_HEAD("w", "1.0.0", ", metadata: { " metadata " }")
 #define STATED_SAFE    WITH("pawl: { defaults: safe }")

@@ -190,8 +190,7 @@ static void test_branches_continue_if_the_error_is_no_longer_caught(void **state
 static void test_another_branch_does_not_end_a_compensation(void **state)
 {
     (void)state;
-    steps_start(
-        PLAIN DO(SAGA("a") SAGA("b") FORK(COMPENSATE TASK("c", "call: work, then: end"))));
+    steps_start(PLAIN DO(SAGA("a") SAGA("b") FORK(COMPENSATE TASK("c", "call: work, then: end"))));
     step_complete("/a/");
     step_complete("/b/");
     step_fail("/b/", 503);

@@ -110,7 +110,7 @@ static void test_a_step_that_was_never_sent_is_not_in_doubt(void **state)
 {
     (void)state;
     steps_start(PLAIN DO(FORK(TASK("a", "call: work, metadata: { pawl: { atMostOnce: true } }")
-                                     BLOCK("other", RAISE WORK("b")))));
+                                  BLOCK("other", RAISE WORK("b")))));
     DISPATCHED("");
     ACCEPTED(CONTROL_MOVE, .task = BYTES_LITERAL("b"), .input = value_empty_map);
     DISPATCHED("a b");
@@ -145,8 +145,7 @@ static void test_forks_replay_a_child_that_was_abandoned_as_it_started(void **st
 {
     (void)state;
     driver_deploy(KID(TASK("idle", "wait: PT1H")));
-    steps_start(
-        PLAIN DO(GUARD(FORK(CHILD("k", "kid") RAISE), "do: [ " COMPENSATE " ]") WORK("c")));
+    steps_start(PLAIN DO(GUARD(FORK(CHILD("k", "kid") RAISE), "do: [ " COMPENSATE " ]") WORK("c")));
     for (int i = 0; i < 2; i++) {
         DISPATCHED("c");
         step_complete("/c/");
@@ -165,8 +164,7 @@ static enum pawl_error child_control(struct id128 child, struct msg_control cont
 static void test_forks_replay_a_child_that_was_abandoned_as_it_was_retried(void **state)
 {
     driver_deploy(KID(SAGA("a") WORK("b")));
-    steps_start(
-        PLAIN DO(RACE(BLOCK("other", SAGA("x") COMPENSATE) CHILD("k", "kid")) WORK("c")));
+    steps_start(PLAIN DO(RACE(BLOCK("other", SAGA("x") COMPENSATE) CHILD("k", "kid")) WORK("c")));
     step_complete("/x/");
     step_complete("/a/");
     step_fail("/b/", 400);
@@ -218,7 +216,7 @@ static void test_a_cancel_reaches_a_continued_child_until_the_parent_commits(voi
     const bool commits = steps_position(state) == 1;
     driver_deploy(KID(SAGA("a") WORK("b")));
     steps_start(PLAIN DO(GUARD(CHILD("k", "kid"), "") WORK("c") TASK("keep", "call: pawl.commit")
-                                TASK("rest", "wait: P1D")));
+                             TASK("rest", "wait: P1D")));
     step_complete("/a/");
     step_fail("/b/", 400);
     const struct id128 child = step_find("/b/")->handout.run;

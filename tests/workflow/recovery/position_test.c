@@ -122,8 +122,8 @@ static void test_an_interrupted_compensation_names_only_its_scope(void **state)
 {
     const char *orders[3][3] = {
         {"/x/", "/a/", "/b/"}, {"/a/", "/x/", "/b/"}, {"/a/", "/b/", "/x/"}};
-    steps_start(PLAIN DO(
-        FORK(SAGA("x") GUARD(SAGA("a") SAGA("b") WORK("c"), "do: [ " COMPENSATE " ]"))));
+    steps_start(
+        PLAIN DO(FORK(SAGA("x") GUARD(SAGA("a") SAGA("b") WORK("c"), "do: [ " COMPENSATE " ]"))));
     for (int i = 0; i < 3; i++)
         step_complete(orders[steps_position(state)][i]);
     step_fail("/c/", 400);

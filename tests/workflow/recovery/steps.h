@@ -15,7 +15,7 @@
 #define SAFE_HEAD(name, version) DRIVER_HEAD(name, version, "")
 
 #define SAFE                 SAFE_HEAD("w", "1.0.0")
-#define PLAIN             STANDARD_HEAD("w", "1.0.0")
+#define PLAIN                STANDARD_HEAD("w", "1.0.0")
 #define UNDO                 "metadata: { pawl: { compensate: { call: undo } } }"
 #define TASK(name, body)     "{ " name ": { " body " } }, "
 #define WORK(name)           TASK(name, "call: work")

@@ -214,7 +214,7 @@ static void test_a_running_compensation_is_left_alone(void **state)
     (void)state;
     steps_start(
         PLAIN DO(GUARD(TIMED("compensate: { call: undo }, compensateOn: [ completed, unknown ]"),
-                          "do: [ " COMPENSATE " ]")));
+                       "do: [ " COMPENSATE " ]")));
     discard(time_out());
     DISPATCHED("a -a");
     UNKNOWN(1);

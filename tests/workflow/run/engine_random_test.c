@@ -143,7 +143,6 @@ static bool choose_mutant(const char *name)
         {"round-unnamed", WF_MUTANT_ROUND_UNNAMED},
         {"paused-run-goes-on", WF_MUTANT_PAUSED_RUN_GOES_ON},
         {"cancel-forgets-to-undo", WF_MUTANT_CANCEL_FORGETS_TO_UNDO},
-        {"failure-uncounted", WF_MUTANT_FAILURE_UNCOUNTED},
         {"event-repeated", WF_MUTANT_EVENT_REPEATED},
         {"signal-not-forwarded", WF_MUTANT_SIGNAL_NOT_FORWARDED},
     };

@@ -13,9 +13,8 @@ static const char *rows_violation(void)
 static void an_attempt_timer_belongs_only_to_its_own_attempt(void **state)
 {
     (void)state;
-    steps_start(
-        PLAIN DO(TASK("a", "call: work, metadata: { pawl: { attemptTimeout: PT5S } }")
-                        TASK("b", "call: work, metadata: { pawl: { attemptTimeout: PT5S } }")));
+    steps_start(PLAIN DO(TASK("a", "call: work, metadata: { pawl: { attemptTimeout: PT5S } }") TASK(
+        "b", "call: work, metadata: { pawl: { attemptTimeout: PT5S } }")));
     const struct shelf_row *timer = world_first(&driven, TABLE_TIMER);
     const struct bytes key = arena_copy(&driven.lasting, timer->key);
     const struct bytes value = arena_copy(&driven.lasting, timer->value);

@@ -128,8 +128,8 @@ static void a_try_repeats_only_when_none_of_its_steps_is_in_doubt(void **state)
         checks_skip();
         engine_skip_lint(driven.engine); /* as a stored version */
         steps_start(
-            text(PLAIN DO(GUARD(
-                     TASK("each", "for: { in: '[range(%zu)]' }, do: [ %s ]") WORK("b"), POLICY)),
+            text(PLAIN DO(GUARD(TASK("each", "for: { in: '[range(%zu)]' }, do: [ %s ]") WORK("b"),
+                                POLICY)),
                  doubtful, GUARD(ONCE("a"), "")));
         for (size_t k = 0; k < doubtful; k++)
             fail_and_continue(k, 500);

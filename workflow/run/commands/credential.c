@@ -5,6 +5,7 @@
 #include "proto/base/utf8.h"
 #include "proto/messages/issued.h"
 #include "proto/reasons/reasons.h"
+#include "proto/value/old_names_row.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/commands/issued.h"
 #include "workflow/run/commands/receipt.h"
@@ -12,7 +13,6 @@
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/request.h"
-#include "workflow/run/records/required_defaults.h"
 #include "workflow/time/time.h"
 
 enum { ROWS_PER_SCAN = 64 };
@@ -291,7 +291,7 @@ enum pawl_error wf_credential(struct decide *decide)
     const struct msg_credential *given = &decide->command->credential;
     const uint64_t now_us = decide->context->now_us;
     const struct credential_row *by = decide->context->by;
-    bool is_done, are_defaults_required;
+    bool is_done;
     TRY(credential_check(decide));
     if (given->is_extension)
         return credential_extend(decide);
@@ -299,7 +299,11 @@ enum pawl_error wf_credential(struct decide *decide)
     if (is_done)
         return PAWL_OK;
     TRY(room_find(decide));
-    TRY(wf_defaults_are_required(decide, &are_defaults_required));
+    struct bytes unused;
+    const enum pawl_error found =
+        changes_get(&decide->changes, TABLE_META, META_REQUIRED_DEFAULTS, &unused);
+    if (found != PAWL_OK && found != PAWL_E_NOT_FOUND)
+        return found;
     const struct credential_row row = {.name = given->name,
                                        .kind = given->kind,
                                        .is_new = true,
@@ -311,7 +315,7 @@ enum pawl_error wf_credential(struct decide *decide)
                                        .nodes = given->nodes,
                                        .groups = given->groups,
                                        .email = given->email,
-                                       .has_standard_names = are_defaults_required};
+                                       .has_standard_names = found == PAWL_OK};
     TRY(changes_put_row(&decide->changes, TABLE_CREDENTIAL, arena_copy(decide->arena, given->key),
                         &schema_credential_row, &row, true));
     TRY(wf_audit(decide, given->kind == CREDENTIAL_TOKEN ? "token-created" : "credential-created",

@@ -187,7 +187,7 @@ static enum pawl_error frame_begin(struct decide *decide, struct run *run,
     if (frame != token->frames)
         frame->forgiven = frame->retries;
     else
-        frame->retries = WF_MUTANT(FAILURE_UNCOUNTED) ? 0 : frame->retries + 1;
+        frame->retries++;
     const enum pawl_error error = wf_limits_renew(decide, run, token, frame);
     if (error != PAWL_E_EXPRESSION)
         return error;

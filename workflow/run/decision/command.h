@@ -69,7 +69,6 @@ enum command_kind {
     CMD_FINISH,       /* completes or fails a step by its idempotency key */
     CMD_TASK,         /* claims, releases or completes a human task */
     CMD_SERVE_RECORD, /* returns or replaces the record of pawl serve */
-    CMD_DEFAULTS, /* sets whether deployments need safe defaults */
 };
 
 struct run_starter {
@@ -139,7 +138,6 @@ struct command {
         struct undeploy undeploy;
         struct msg_receipt receipt;
         struct msg_serve_record serve_record;
-        struct msg_defaults defaults;
     };
 };
 

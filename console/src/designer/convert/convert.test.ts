@@ -151,7 +151,7 @@ test.each([
   [released('complaint'), '"approval" no longer fails at its deadline'],
   [released('complaint'), 'Published events no longer reach it'],
   [released('complaint'), '"refund" needs a named service for https://example.com'],
-  [released('complaint').replace('defaults: safe', ''), 'opens an incident'],
+  [released('complaint').replace('defaults: safe', 'defaults: standard'), 'opens an incident'],
   [released('expense-claim').replace('amount > 500', 'purpose == "Car"'), 'ignores case'],
 ])('a change in behaviour is listed (%#)', (text, change) => {
   expect(converted(text).changes).toContainEqual(expect.stringContaining(change));

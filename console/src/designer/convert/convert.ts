@@ -61,7 +61,7 @@ export function convert(definition: unknown, zone: string): Converted {
   const pawl = valueAt(document, ['metadata', 'pawl']);
   const settings = membersOf(at, pawl, ['defaults', 'request', 'attributes', 'record']);
   membersOf(at, use, ['secrets']);
-  if (settings.defaults !== 'safe')
+  if (settings.defaults === 'standard')
     at.changes.add(
       'A step that fails is retried, and then opens an incident instead of failing the run.',
     );

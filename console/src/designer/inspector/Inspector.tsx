@@ -122,12 +122,6 @@ function WorkflowForm() {
       <Section title="Advanced" isUsed={has('timeout')}>
         <TimeoutField base={[]} />
         <FlagField
-          label="Safe defaults: retry steps, and stop with an incident"
-          base={base}
-          path={['metadata', 'pawl', 'defaults']}
-          on="safe"
-        />
-        <FlagField
           label="Undo what was done if the run fails"
           base={base}
           path={['metadata', 'pawl', 'onFault']}

@@ -550,7 +550,8 @@ export function write(process: Process, base: unknown, problems?: string[]): Mem
 
   const metadata = valueAt(base, 'document', 'metadata');
   const pawl = merged(valueAt(metadata, 'pawl'), {
-    defaults: 'safe',
+    // Blocks are always safe. An older design keeps the word, so that its text stays the same.
+    defaults: valueAt(metadata, 'pawl', 'defaults') === 'safe' ? 'safe' : undefined,
     onSet: process.format === 1 ? undefined : onSetJq(records, zone),
     onMigrate: process.format === 1 ? undefined : onMigrateOf(process, records),
     request: requestOf(process, scope),

@@ -1,6 +1,5 @@
 # Puts the body of a webhook into an S3 bucket, and answers with its key.
-document: { dsl: '1.0.3', namespace: office, name: archive-file, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: office, name: archive-file, version: '1.0.0' }
 do:
   - put:
       call: api.archive

@@ -1,6 +1,5 @@
 # Downloads a CSV export, and stores its rows page by page.
-document: { dsl: '1.0.3', namespace: office, name: import-customers, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: office, name: import-customers, version: '1.0.0' }
 do:
   - download:
       call: api.crm

@@ -1,6 +1,5 @@
 # Has a service render an invoice as a PDF document, and mails it.
-document: { dsl: '1.0.3', namespace: office, name: mail-invoice, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: office, name: mail-invoice, version: '1.0.0' }
 do:
   - render:
       call: api.renderer

@@ -1,6 +1,5 @@
 # Mails the result of a query as a CSV file, every Monday.
-document: { dsl: '1.0.3', namespace: office, name: mail-report, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: office, name: mail-report, version: '1.0.0' }
 schedule: { cron: '0 6 * * 1' }
 do:
   - query:

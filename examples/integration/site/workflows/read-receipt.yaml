@@ -1,6 +1,5 @@
 # Asks a model for the fields of an uploaded receipt, and books them.
-document: { dsl: '1.0.3', namespace: office, name: read-receipt, version: '1.0.0',
-            metadata: { pawl: { defaults: safe } } }
+document: { dsl: '1.0.3', namespace: office, name: read-receipt, version: '1.0.0' }
 do:
   - extract:
       call: model.vision

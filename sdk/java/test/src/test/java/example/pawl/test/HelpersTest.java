@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @PawlTest
 class HelpersTest {
   private static final String DOCUMENT =
-      "document: {dsl: '1.0.3', namespace: shop, name: %s, version: '1.0.0'}\ndo: [a: %s]";
+      "document: {dsl: '1.0.3', namespace: shop, name: %s, version: '1.0.0', "
+      + "metadata: {pawl: {defaults: standard}}}\ndo: [a: %s]";
 
   @ParameterizedTest
   @ValueSource(strings = {"first", "second"})

@@ -1,4 +1,4 @@
-"""A cluster with `defaults: safe` in its pawl.yaml, as a new project has."""
+"""Deploys the definitions that a program prints to the cluster of a new project."""
 import json
 import re
 import urllib.error
@@ -9,7 +9,7 @@ from cluster import wait_until
 
 def start_cluster(test) -> dict[str, str]:
     """Returns the variables with which an SDK reaches the cluster."""
-    settings = test.write('required.yaml', 'defaults: safe\nnamespaces: { default: {} }\n')
+    settings = test.write('required.yaml', 'namespaces: { default: {} }\n')
     words = test.words('dev', settings, '--listen', '127.0.0.1:0', '-o', 'json')
     program = test.spawn('required', words, test.environment | {'TMPDIR': test.directory})
     ready = json.loads(wait_until('pawl dev', lambda: re.search(r'(?m)^\{.*\n', program.log()))[0])
