@@ -3,12 +3,12 @@
 import json
 import re
 from pathlib import Path
-from releases import ROOT
 
 from behaviour import scenarios
 from behaviour.service import Service
 from cluster import wait_until
 from machines import Site, webhook
+from releases import ROOT
 
 HOOK_TOKEN = 'shop-0123456789abcdef'
 

@@ -135,7 +135,7 @@ document:
   version: '{version}'
   metadata:
     designer: {{ fields: [ {fields} ] }}
-    pawl: {defaults: standard, { onMigrate: {{ updates: [ {{ as: . }} ] }} }}
+    pawl: {{ defaults: standard, onMigrate: {{ updates: [ {{ as: . }} ] }} }}
 do:
   - open: {{ set: {{ request: {{}} }}, export: {{ as: . }} }}
   - pause: {{ wait: P1D }}

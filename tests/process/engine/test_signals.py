@@ -10,7 +10,8 @@ from cluster import SUPPORT
 COUNT = 12
 COLLECT = """document: { dsl: '1.0.3', namespace: shop, name: collect, version: '1.0.0' }
 do:
-  - all: { listen: { to: { any: [ { with: { type: tick }, correlate: {} } ], until: 'length == COUNT' } } }
+  - all: { listen: { to: { any: [ { with: { type: tick }, correlate: {} } ],
+         until: 'length == COUNT' } } }
   - word: { listen: { to: { one: { with: { type: word }, correlate: {} } } } }
 """
 

@@ -24,7 +24,8 @@ do: [ { same: { set: '${ . }' } } ]
 '''
 LISTEN = '''document: { dsl: '1.0.3', namespace: default, name: listen, version: '1.0.0' }
 do: [ { hear: { listen: { to: { all: [ { with: { type: paid }, correlate: {} },
-                                        { with: { type: pay, source: /hooks/pay }, correlate: {} } ] } } } } ]
+                                        { with: { type: pay, source: /hooks/pay },
+                                            correlate: {} } ] } } } } ]
 '''
 STUCK = '''document: { dsl: '1.0.3', namespace: default, name: stuck, version: '1.0.0',
             metadata: { pawl: { defaults: safe } } }

@@ -71,7 +71,8 @@ def test_records_become_starts_signals_events_and_dead_letters(test, is_real):
     kafka = kafka_start(test, is_real, {'orders': 1, 'news': 1, 'shop.dead-letters': 1})
     deploy(test, 'plain', PLAIN)
     deploy(test, 'hear', '''
-do: [ { hear: { listen: { read: envelope, to: { any: [ { with: { type: '${ .type }' }, correlate: {} } ],
+do: [ { hear: { listen: { read: envelope, to: { any: [ { with: { type: '${ .type }' },
+      correlate: {} } ],
                                                 until: 'length >= $workflow.input.count' } } } } ]
 ''')
     traceparent = f'00-{"ab" * 16}-{"cd" * 8}-01'
@@ -148,7 +149,8 @@ def test_backpressure_pauses_one_topic_and_a_redelivery_changes_nothing(test, is
     bridge.wait_metric('consumer_lag', 30)
 
     shop(test, 'quota', 'set', 'open=5')
-    deploy(test, 'plain', 'do: [ { hold: { listen: { to: { one: { with: { type: go }, correlate: {} } } } } } ]')
+    deploy(test, 'plain', 'do: [ { hold: { listen: { to: { one: { with: { type: go }, '
+                          'correlate: {} } } } } } ]')
     wait_committed(kafka, 'orders', [5])
     bridge.wait_metric('consumer_lag', 25)
     bridge.wait_metric('partition_paused', 1)

@@ -16,7 +16,8 @@ START = "{ topic: %s, start: { definition: plain, workflowId: '${ .id }' } }"
 HEAR = '''
 do:
   - gate: { listen: { to: { one: { with: { type: open }, correlate: {} } } } }
-  - hear: { listen: { to: { any: [ { with: { type: note }, correlate: {} } ], until: 'length >= 300' } } }
+  - hear: { listen: { to: { any: [ { with: { type: note }, correlate: {} } ],
+          until: 'length >= 300' } } }
 '''
 SIGNALS = '''
 in:
@@ -49,7 +50,8 @@ def test_a_signal_starts_its_workflow(test):
     kafka = kafka_start(test, False, {'orders': 1, 'shop.dead-letters': 1})
     deploy(test, 'three', '''
 do:
-  - hear: { listen: { to: { any: [ { with: { type: note }, correlate: {} } ], until: 'length == 3' } } }
+  - hear: { listen: { to: { any: [ { with: { type: note }, correlate: {} } ],
+          until: 'length == 3' } } }
   - tell: { set: { notes: '${ . }', input: '${ $workflow.input }' } }
 ''')
     kafka.produce('orders', [{'value': {'to': 'a', 'n': n}} for n in range(3)])

@@ -119,7 +119,8 @@ in:
 @pytest.mark.shared
 def test_an_outage_of_the_registry_pauses_a_partition_and_rejects_nothing(test: Test) -> None:
     test.use_node()
-    deploy(test, 'hear', 'do: [ { hear: { listen: { to: { one: { with: { type: paid }, correlate: {} } } } } } ]')
+    deploy(test, 'hear', 'do: [ { hear: { listen: { to: { one: { with: { type: paid }, '
+                         'correlate: {} } } } } } ]')
     kafka = kafka_start(test, False, {'orders': 2, 'payments': 1, 'shop.dead-letters': 1})
     ca, trusted = Path(test.path('registry.pem')), Path(test.path('trusted.pem'))
     make_certificate(ca)

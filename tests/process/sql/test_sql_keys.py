@@ -242,7 +242,8 @@ def check_old_rows(ledger: Ledger) -> None:
 
 def check_restore(ledger: Ledger) -> None:
     test, node, keyed = ledger.test, ledger.node, {'businessKey': KEY}
-    listen = {'listen': {'to': {'one': {'with': {'type': 'deposit'}, 'correlate': {}}}}, 'output': {'as': '.[0]'}}
+    listen = {'listen': {'to': {'one': {'with': {'type': 'deposit'}, 'correlate': {}}}},
+             'output': {'as': '.[0]'}}
     plain, named, plain_undone, named_undone = runs = [
         ledger.begin({'do': [{'next': listen}, {'book': ledger.reversible(options, options)},
                              {'stop': STOP}]}) for options in ({}, keyed, {}, keyed)]

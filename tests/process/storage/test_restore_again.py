@@ -11,7 +11,8 @@ RENTAL = """
 document: { dsl: '1.0.3', namespace: default, name: rental, version: '1.0.0',
   metadata: {pawl: {defaults: standard}}}
 do:
-  - back: { listen: { to: { one: { with: { type: returned }, correlate: {} } } }, timeout: { after: '${ . }' } }
+  - back: { listen: { to: { one: { with: { type: returned }, correlate: {} } } },
+          timeout: { after: '${ . }' } }
 """
 
 

@@ -7,5 +7,6 @@ do:
           one:
             with: { type: order.paid }
             correlate: { order: { from: .data.order, expect: '${ .order }' } }
-  - approved: { listen: { to: { one: { with: { type: approved }, correlate: {} } }, read: envelope } }
+  - approved: { listen: { to: { one: { with: { type: approved }, correlate: {} } },
+              read: envelope } }
   - tell: { set: { by: '${ .[0].subject }', as: '${ .[0].id }' } }

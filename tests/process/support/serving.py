@@ -10,7 +10,8 @@ SHOP = '/v1/namespaces/shop'
 DEFINITIONS = {
     'echo': '[ {a: {set: {echo: "${ . }"}}} ]',
     'fail': '[ {a: {raise: {error: {type: "https://example.com/no", status: 402, title: No}}}} ]',
-    'await': '[ {a: {listen: {to: {one: {with: {type: go}, correlate: {}}}}}}, {b: {set: {done: true}}} ]',
+    'await': '[ {a: {listen: {to: {one: {with: {type: go}, correlate: {}}}}}}, '
+             '{b: {set: {done: true}}} ]',
 }
 
 
