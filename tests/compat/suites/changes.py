@@ -96,6 +96,10 @@ CHANGES: tuple[Change, ...] = (
                                    ('late-work-of-a-handler', ('python', 'typescript')))
            for language in languages},
     }),
+    Change('A function wrote again after it had caught a failure with an unknown outcome.', {
+        'test_function_patterns::test_handlers_share_a_lock_across_continuations': 'failed',
+        'TestIsTimeoutAcceptsTheTimeoutThatErrTimeoutMisses': 'failed',
+    }),
     Change('A transactional step committed after a checked exception.', {
         'CheckedRollbackTest::itIsRolledBackOrWarnedOfUnlessARuleNamesIt #3': 'failed',
     }),

@@ -420,6 +420,32 @@ static bool is_held_for_commit(struct state *state)
     return false;
 }
 
+/* Returns whether a write has stopped for a caught failure, and work has indeed happened without
+ * a timely result. A stop after work that has not happened is still needless. */
+static bool has_stopped_fallback(struct state *state)
+{
+    const struct books *books = &state->books;
+    bool has_lost_result = false;
+    FOR_EACH_WORK (work, books)
+        has_lost_result |= work->forward.effect != NOT_HAPPENED &&
+                           (!work->forward.is_acknowledged || work->forward.late_step != 0);
+
+    for (uint8_t run = 0; run < books->run_count && has_lost_result; run++) {
+        if (books->runs[run].status != RUN_PAUSED)
+            continue;
+
+        const struct bytes why = state_ask(state, REQUEST_WHY, run, &state->stage->arena);
+        struct node_elements waits = node_elements_of(value_map_part(why, BYTES_LITERAL("waits")));
+        for (struct bytes wait; node_element_next(&waits, &wait);) {
+            const struct bytes doubt = value_map_part(wait, BYTES_LITERAL("doubt"));
+            if (bytes_have_prefix(value_map_string(doubt, BYTES_LITERAL("check")),
+                                  BYTES_LITERAL("caught-")))
+                return true;
+        }
+    }
+    return false;
+}
+
 void oracle_judge_state(struct state *state, bool is_idle)
 {
     const struct books *books = &state->books;
@@ -435,7 +461,7 @@ void oracle_judge_state(struct state *state, bool is_idle)
     }
 
     if (shape->survives_outage && !books->is_troubled && is_any_paused &&
-        !is_held_for_commit(state))
+        !is_held_for_commit(state) && !has_stopped_fallback(state))
         state_fail(state, "needless: an outage has stopped a run");
 
     /* Where work can be left, a paused child may be one that its parent has given up. */

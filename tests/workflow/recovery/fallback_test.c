@@ -298,7 +298,7 @@ static void test_a_function_gives_up_a_step_at_a_deadline(void **state)
     (void)state;
     turn("w",
          text(START STEP(1, "a") COMMAND("'sleep', 'id': 2, 'until': %llu"),
-              (unsigned long long)(driven.now_us / 1000 + 1000)),
+              (unsigned long long)driven.now_us / 1000 + 1000),
          "");
     events_play(".");
     turn("w", RESULT(2) COMMAND("'cancel', 'id': 1") STEP(3, "z"), "");
