@@ -123,6 +123,12 @@ def _with_todays_sdks(test, released, language):
     return tree
 
 
+def _standard_definition(tree, name):
+    """Applies the step of CHANGELOG.md to a definition of the release."""
+    source = (tree / f'tests/sdk/definitions/{name}.yaml').read_text()
+    return source.replace('document: {', 'document: { metadata: { pawl: { defaults: standard } },')
+
+
 @pytest.mark.parametrize('sdk_of', ['release', 'today'])
 @pytest.mark.parametrize(('release', 'language'), SDKS, ids=str)
 def test_released_program_works_with_todays_gateway(test, monkeypatch, release, sdk_of, language):
@@ -131,7 +137,7 @@ def test_released_program_works_with_todays_gateway(test, monkeypatch, release, 
     sdk = _released_sdk(test, monkeypatch, programs, language)
     client = sdk.client()
     for name in ('listen', 'caught'):
-        client.call('deploy', source=(tree / f'tests/sdk/definitions/{name}.yaml').read_text())
+        client.call('deploy', source=_standard_definition(tree, name))
     _use_client(client)
     _use_worker(test, sdk, client)
     assert sdk.client(PAWL_TOKEN='wrong').error('show', workflowId='any').code == 'UNAUTHENTICATED'
@@ -148,7 +154,7 @@ def test_check_detects_a_removed_route(test, monkeypatch, language, folder, rele
     for path in (tree / 'sdk' / language / folder).rglob('*.*'):
         path.write_text(path.read_text().replace('}/why', '}/removed'))
     client = _released_sdk(test, monkeypatch, tree, language).client()
-    client.call('deploy', source=(released / 'tests/sdk/definitions/listen.yaml').read_text())
+    client.call('deploy', source=_standard_definition(released, 'listen'))
     with pytest.raises(Failed, match=r'^why .*NOT_FOUND'):
         _use_client(client)
 

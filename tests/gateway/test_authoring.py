@@ -26,7 +26,7 @@ ROUTES = {
 
 def definition(tasks, name='sample'):
     header = f"document: {{dsl: '1.0.3', namespace: shop, name: {name}, version: '1.0.0', " \
-             f"metadata: {{pawl: {{defaults: standard}}}}}}"
+             "metadata: {pawl: {defaults: standard}}}"
     return f'{header}\ndo:\n{tasks}\n'
 
 
@@ -70,7 +70,8 @@ def check_lint(gateway):
     positions = [(each['severity'], each['line'], each['column']) for each in result['findings']]
     assert positions == [('error', 3, 7), ('error', 4, 13)]
     assert 'call' in result['findings'][0]['message']
-    result = ask(gateway, 'lint', {'source': definition('- a: {call: x}')})
+    result = ask(gateway, 'lint', {'source': definition('- a: {wait: PT1S, then: end}\n'
+                                                        '- b: {call: x}')})
     assert (result['valid'], result['findings'][0]['severity']) == (True, 'warning')
     for source in ('', '{', '[' * 5000, '#' * 300_000):
         assert not ask(gateway, 'lint', {'source': source})['valid']

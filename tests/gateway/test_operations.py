@@ -119,6 +119,9 @@ def deploy_definitions(api):
     api.deploy(ECHO)
     assert api.startWorkflow({'definition': 'echo', 'input': PAYLOAD},
                              headers={'Prefer': 'wait=60'}, status=200)['output'] == PAYLOAD
+    api.deploy("document: {dsl: 1.0.3, namespace: shop, name: refusal, version: 1.0.0}\n"
+               "do: [stop: {raise: {error: {type: 'https://example.com/no', status: 400}}}]")
+    assert api.startWorkflow({'definition': 'refusal'})['error']['status'] == 400
     assert 'start a connector' in api.deploy(REPORT)['warnings'][0]['message']
     first = api.listDefinitions(name='trip', limit=1)
     second = api.listDefinitions(name='trip', after=first['next'])

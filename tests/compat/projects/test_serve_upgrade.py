@@ -40,8 +40,8 @@ def _start_orders(test, machine):
     """Starts runs that wait for a callback, and returns the service that has their URLs."""
     service = Stub({'/': lambda _: (202, {}, {})})
     test.defer(service.close)
-    machine.deploy('shop', 'order', {
-        'call': 'http', 'metadata': {'pawl': {'callback': {'secret': 'done'}}},
+    machine.deploy_plain('shop', 'order', {
+        'call': 'http', 'metadata': {'pawl': {'callback': {'secret': 'done'}, 'atMostOnce': False}},
         'with': {'method': 'post', 'endpoint': service.at('/'),
                  'body': {'id': '${ .id }', 'to': '${ $secrets.done }'}},
     }, use={'secrets': ['done']})

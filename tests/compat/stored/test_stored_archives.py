@@ -47,7 +47,7 @@ def _wait_audited(test: Any, definition: str) -> None:
 
 def _record_archive(test: Any, _: Release) -> Any:
     machine = _archiving_machine(test).start().wait_ready()
-    machine.deploy('shop', 'order', {'set': {'done': True}})
+    machine.deploy_plain('shop', 'order', {'set': {'done': True}})
     for name in RUNS:
         _archive_run(machine, name)
     _wait_audited(test, 'workflows-archived')
@@ -70,7 +70,7 @@ def _archived_bytes(test: Any) -> bytes:
 def _record_erasure(test: Any, _: Release) -> Any:
     """The runs share one file of the archive, which the erasure rewrites."""
     machine = _serving_machine(test).start().wait_ready()
-    machine.deploy('shop', 'order', {'set': {'done': True}})
+    machine.deploy_plain('shop', 'order', {'set': {'done': True}})
     for name in (*RUNS, 'forgotten'):
         file = machine.pawl('-n', 'shop', 'file', 'put', test.write('upload', name))
         machine.pawl('-n', 'shop', 'wf', 'start', 'order', '--id', name, '-i', json.dumps(file),
@@ -109,7 +109,7 @@ def test_an_indexed_archive_is_read_and_continued(test: Any, sample: Sample) -> 
     stored = sample.unpack(test)
     machine = _archiving_machine(test).start().wait_ready()
     _archive_run(machine, 'third')
-    machine.deploy('shop', 'upgraded', {'set': {'done': True}})
+    machine.deploy_plain('shop', 'upgraded', {'set': {'done': True}})
     _wait_audited(test, 'upgraded')
     machine.stop()
 

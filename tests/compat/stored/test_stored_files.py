@@ -30,7 +30,7 @@ def _restore(machine: Machine, backup: str, *options: str) -> None:
 
 def _record(test: Any, _: Release) -> dict[str, str]:
     machine, keys = _machine(test).start().wait_ready(), {}
-    machine.deploy('default', 'hold', {'call': 'unserved'})
+    machine.deploy_plain('default', 'hold', {'call': 'unserved'})
     for text in ('kept', 'deleted'):
         reference = machine.pawl('file', 'put', test.write('upload', text))
         machine.pawl('wf', 'start', 'hold', '--id', text, '-i', json.dumps(reference))

@@ -36,7 +36,7 @@ def _call_with_login(test: Any, issued: str) -> list[str]:
     (machine,) = Site(test, namespaces={'shop': {'resources': {'api': {
         'books': {'url': service.at(''), 'oauth': login}}}}}).start()
 
-    machine.deploy('shop', 'bill', {'call': 'api.books',
+    machine.deploy_plain('shop', 'bill', {'call': 'api.books',
                                     'with': {'method': 'get', 'path': '/invoices'}})
     machine.pawl('-n', 'shop', 'wf', 'start', 'bill', '--wait')
     machine.stop()

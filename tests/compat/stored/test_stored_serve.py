@@ -21,7 +21,7 @@ def _wait_for_callback(test, machine):
     """Returns the path that completes a run."""
     service = Stub({'/': lambda _: (202, {}, {})})
     test.defer(service.close)
-    machine.deploy('shop', 'order', {
+    machine.deploy_plain('shop', 'order', {
         'call': 'http', 'metadata': {'pawl': {'callback': {'secret': 'done'}}},
         'with': {'method': 'post', 'endpoint': service.at('/'),
                  'body': {'to': '${ $secrets.done }'}},
@@ -35,7 +35,7 @@ def _wait_for_callback(test, machine):
 def _store_file(test, machine):
     """Starts a run that reads a file after a signal."""
     reference = machine.pawl('-n', 'shop', 'file', 'put', test.write('orders.csv', CONTENT))
-    machine.deploy('shop', 'reader', {'do': [
+    machine.deploy_plain('shop', 'reader', {'do': [
         {'hold': {'listen': {'to': {'one': {'with': {'type': 'go'}}}}}},
         {'read': {'call': 'pawl.file.read', 'with': {'file': '${ $workflow.input }'}}}]})
     machine.pawl('-n', 'shop', 'wf', 'start', 'reader', '--id', 'reader', '-i',

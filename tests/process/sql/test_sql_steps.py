@@ -314,6 +314,7 @@ def check_barrier(shop):
         workflow = shop.begin(task)
         wait_until(failpoint, lambda: failpoints.is_reached(failpoint))  # noqa: B023
         shop.test.pawl_ok('wf', 'cancel', workflow)
+        shop.test.pawl_ok('wf', 'skip', workflow)  # the cancel waits for the step
         assert shop.outcome(workflow).code == 7
         assert shop.stock() == before and count('skipped') == skipped
         finished = shop.metric('pawl_sql_steps_total')

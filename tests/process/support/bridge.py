@@ -35,7 +35,8 @@ def kafka_start(test, is_real, topics, properties=None):
 
 
 def deploy(test, name, body):
-    document = f"document: {{ dsl: '1.0.3', namespace: shop, name: {name}, version: '1.0.0' }}"
+    document = (f"document: {{ dsl: '1.0.3', namespace: shop, name: {name}, version: '1.0.0', "
+                'metadata: { pawl: { defaults: standard } } }')
     test.deploy(f'{document}\n{body}')
 
 

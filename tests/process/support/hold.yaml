@@ -1,7 +1,6 @@
 # One step, whose worker takes as long as it likes.
 document:
   dsl: '1.0.3'
-  metadata: { pawl: { defaults: standard } }
   namespace: shop
   name: hold
   version: '1.0.0'

@@ -52,8 +52,7 @@ def serve(api, step_type, **result):
 
 def detach_new(api, workflow):
     """Starts a workflow of one step, detaches the step, and returns its key."""
-    api.deploy("document: {dsl: '1.0.3', namespace: shop, name: scan, version: '1.0.0', "
-               "metadata: {pawl: {defaults: standard}}}\n"
+    api.deploy("document: {dsl: '1.0.3', namespace: shop, name: scan, version: '1.0.0'}\n"
                'do: [{scan: {call: file.scan}}]')
     api.start('scan', workflow)
     worker = Worker(api, 'file.scan')

@@ -137,8 +137,14 @@ class Machine:
         return {at['name']: at['permissions'] for at in self.pawl('auth', 'ls')['credentials']}
 
     def deploy(self, namespace: str, name: str, task: dict[str, Any], **more: Any) -> None:
+        """The run fails with its task, whose error most cases want to see."""
+        self.deploy_plain(namespace, name, task, {'pawl': {'defaults': 'standard'}}, **more)
+
+    def deploy_plain(self, namespace: str, name: str, task: dict[str, Any], metadata: Any = None,
+                     **more: Any) -> None:
+        """Without `metadata`, every release accepts the document."""
         document = {'dsl': '1.0.3', 'namespace': namespace, 'name': name, 'version': '1.0.0',
-                    'metadata': {'pawl': {'defaults': 'standard'}}}
+                    **({'metadata': metadata} if metadata else {})}
         text = json.dumps({'document': document, 'do': [{'only': task}], **more})
         self.pawl('def', 'deploy', self.test.write(f'{name}.json', text))
 

@@ -2,8 +2,8 @@
 import re
 
 FLOW = '''
-document: { dsl: '1.0.3', namespace: default, name: NAME, version: '1.0.0',
-  metadata: {pawl: {defaults: standard}}}
+document: { dsl: '1.0.3', namespace: default, name: NAME, version: '1.0.0', \
+metadata: {pawl: {defaults: standard}}}
 do:
   - only: BODY
 '''

@@ -28,7 +28,7 @@ def case_lint(test):
     test.check('each with its place',
                [(one['file'], one['line'], one['severity']) for one in found]
                == [(path, 4, 'error')] * 2, found)
-    path = flow(test, 'patient', "{ call: nobody }")
+    path = flow(test, 'patient', "{ call: pawl.human, with: { title: t, groups: [g] } }")
     expect(test, 'lint warns', 0, ['def', 'lint', path], 'well formed',
             r':4:5: warning: .*timeout')
     expect(test, 'lint fails at a warning when asked to', 1, ['def', 'lint', '--strict', path],
