@@ -23,6 +23,7 @@ enum {
     RELEASE_LEVEL = 17,
     LEVEL_NO_NEW_RULES_1 = 17,  /* the first turn of a function must choose rules 2 */
     LEVEL_SAFE_BY_DEFAULT = 17, /* a version is stored with its `defaults` as they are written */
+    LEVEL_JOBS_REFUND = 17,     /* a function with `mayFail` compensates when it fails */
 };
 #define OLDEST_RELEASE "0.8.0" /* that supports OLDEST_LEVEL */
 

@@ -30,9 +30,9 @@ func init() {
 	bridge.Serves = func(worker any, stepType string) bool {
 		return worker.(*Worker).handlers[stepType] != nil
 	}
-	bridge.Execute = func(ctx context.Context, worker, given any) ([]byte, bool, error) {
+	bridge.Execute = func(ctx context.Context, worker, given any, isOperation bool) ([]byte, bool, error) {
 		w, step := worker.(*Worker), given.(Step[json.RawMessage])
-		step.detached = new(atomic.Bool)
+		step.detached, step.isOperation = new(atomic.Bool), isOperation
 		ctx = step.watchCancellation(context.WithValue(ctx, stepKey{}, &step.StepInfo))
 		output, err := withMiddleware(w.handlers[step.Type], w.middleware)(ctx, step)
 		return output, step.detached.Load(), err

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"sync/atomic"
 	"time"
+
+	"pawl.example/pawl/internal/exact"
 )
 
 const reportBytesMax = 4 << 20
@@ -37,6 +39,8 @@ type StepInfo struct {
 	assigned *assignment
 	// cancellation is nil in such a step too.
 	cancellation *cancellation
+	// isOperation means that a function reads the result.
+	isOperation bool
 }
 
 // Detach leaves the step open when the handler returns without an error, and ignores the handler's
@@ -97,6 +101,9 @@ func (s StepInfo) encodeOutput(output any) (json.RawMessage, error) {
 	}
 
 	text, err := encode(output)
+	if err == nil && s.isOperation {
+		err = exact.CheckUnexported(output)
+	}
 	if err != nil {
 		return nil, undeliverable("the handler's result cannot be serialised: " + err.Error())
 	}

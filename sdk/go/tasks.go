@@ -267,6 +267,7 @@ func (ts *tasks) execute() {
 		return
 	}
 	t.detached, t.arguments, t.assigned = &t.isDetached, &t.Input, t.assignment
+	t.isOperation = t.Operation != 0
 	step := Step[json.RawMessage]{t.Input, t.StepInfo}
 	ctx = step.watchCancellation(ctx)
 	value, err = ts.handlers[t.Type](ctx, step)

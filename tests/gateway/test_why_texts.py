@@ -108,8 +108,8 @@ def test_the_loser_of_a_race_is_a_note_or_names_the_declaration(
 
 def test_a_step_that_was_never_dispatched_is_a_note(test: Any) -> None:
     order = Order(test, 'function: {call: pawl.code}')
-    order.start_function({'command': 'step', 'id': 1, 'name': 'poll', 'type': 'poll'},
-                         {'command': 'return'})
+    poll = {'command': 'step', 'id': 1, 'name': 'poll', 'type': 'poll', 'harmless': True}
+    order.start_function(poll, {'command': 'return'})
 
     text = order.why()
     assert '1 note' in text and 'never dispatched' in text and 'settle' not in text, text

@@ -91,12 +91,13 @@ def test_a_wide_run_can_end(test, kind, ending):
         assert function.take()['input']['inputs'][0]['id'] == 1000
     assert function.get('wide/why').status == 200
 
+    cancels = [{'command': 'cancel', 'id': n} for n in ids]
     if ending == 'completed':
-        function.send([{'command': 'return'}], more=False)
+        is_work = commands[0]['command'] in ('step', 'child')
+        function.send([*cancels * is_work, {'command': 'return'}], more=False)
     elif ending == 'terminated':
         function.post('workflows/wide/terminate')
     else:
         function.post('workflows/wide/cancel')
-        cancels = [{'command': 'cancel', 'id': n} for n in ids]
         function.send([{'input': 'cancel'}, *cancels, {'command': 'return'}], more=False)
     wait_until(ending, lambda: function.get('wide').json['status'] == ending)

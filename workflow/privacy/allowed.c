@@ -41,7 +41,7 @@ bool allowed_message(struct bytes reason)
         "history-not-stored,incident-not-open,incident-open,input-in-use,input-required,"
         "input-unused,invalid-cause,invalid-task-map,item-ambiguous,key-covers-iterations,"
         "key-may-have-effect,limit-full,limit-input-invalid,"
-        "mailbox-full,migration-blocked,migration-changes-approved,"
+        "mailbox-full,migration-blocked,migration-changes-approved,migration-changes-input,"
         "migration-lacks-data,migration-too-complex,move-in-loop,move-repeats-iterations,"
         "move-target-ambiguous,move-target-not-found,needed-by-parent,never-listens,"
         "no-changed-arguments,no-doubtful-value,not-acceptable,not-at-task,"

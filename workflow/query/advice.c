@@ -157,9 +157,9 @@ static enum pawl_error rescue_find(struct adviser *adviser, struct wait *wait,
     *failed_out = failed;
     TRY(is_replaced(adviser, &is_in_question));
     if (places->count == 0 || is_in_question) {
-        wait->help = places->count > 0                           ? HELP_TAKEN
-                     : adviser->definition->compensates_on_fault ? HELP_START
-                                                                 : HELP_NONE;
+        const bool has_compensated =
+            adviser->definition->compensates_on_fault || adviser->definition->may_fail;
+        wait->help = places->count > 0 ? HELP_TAKEN : has_compensated ? HELP_START : HELP_NONE;
         return PAWL_OK;
     }
     if (places->count > 1)
@@ -197,13 +197,9 @@ static enum pawl_error command_probe(struct adviser *adviser, enum control_act a
 static bool is_failed_job(const struct adviser *adviser)
 {
     const struct run_row *row = &adviser->run->row;
-    if (row->status != RUN_FAULTED || row->undos.count > 0 || run_unhandled_outcomes(row) > 0 ||
-        adviser->definition == NULL || !adviser->definition->is_code)
-        return false;
-
-    const struct bytes function = adviser->definition->tasks[CODE_FUNCTION]->source;
-    return value_map_is_true(value_map_part(function, BYTES_LITERAL("with")),
-                             BYTES_LITERAL("mayFail"));
+    return row->status == RUN_FAULTED && row->undos.count == 0 &&
+           run_unhandled_outcomes(row) == 0 && adviser->definition != NULL &&
+           adviser->definition->may_fail;
 }
 
 /* A cancel would only wait until that step is settled. */

@@ -307,6 +307,7 @@ static enum pawl_error all_add(struct choices *choices)
     const struct repair_plan *plan = choices->plan;
     const struct wait *wait = choices->wait;
     choices->is_turn = step_is_turn(&plan->adviser->run->row, &plan->token->awaited) ||
+                       (plan->adviser->definition->is_code && plan->token->task == CODE_TURN) ||
                        bytes_equal(wait->task, BYTES_LITERAL(CODE_STEP_PATH));
     const bool may_have_effect = !choices->is_turn && !wait->is_harmless &&
                                  (wait->effect == EFFECT_UNKNOWN || wait->effect == EFFECT_DONE);

@@ -262,6 +262,7 @@ static const struct field operation_fields[] = {
     FIELD(struct code_operation, frees_slot, 29, FIELD_BOOL),
     FIELD(struct code_operation, commits_workflow, 30, FIELD_BOOL),
     FIELD(struct code_operation, may_fail, 31, FIELD_BOOL),
+    FIELD(struct code_operation, is_read, 35, FIELD_BOOL),
 };
 static const struct schema schema_operation =
     SCHEMA("operation", struct code_operation, operation_fields);

@@ -892,6 +892,7 @@ struct code_operation {
     uint8_t state;
     bool is_at_most_once, is_harmless, commits_workflow, compensates_unknown, is_detached;
     bool may_fail; /* the function's `mayFail` applies to it (tasks/code/may_fail.h) */
+    bool is_read;  /* it is a connector's step that changes nothing */
     struct bytes name, source;
     struct bytes type; /* of the step, event or signal; the definition of a child */
     union {

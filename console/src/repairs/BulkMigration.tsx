@@ -8,7 +8,7 @@ import { useCount } from '../pages/search/count';
 import { readMatches } from '../pages/search/list';
 import { useNamespace } from '../shell/session';
 import { Checkbox, Field, Notice, Select } from '../ui';
-import { ApprovedChoice, DeadlineChoice, type Choices } from './MigrationChoices';
+import { ApprovedChoice, DeadlineChoice, InputChoice, type Choices } from './MigrationChoices';
 import { RenamedTasks, type TaskMap } from './RenamedTasks';
 
 const NewFields = lazy(() => import('../process/NewFields'));
@@ -93,6 +93,7 @@ export function BulkMigration({ query, isListed, value, onChange }: BulkMigratio
         onChange={(event) => onChange({ ...value, renewCompensations: event.target.checked })}
       />
       <DeadlineChoice value={value} onChange={choose} />
+      <InputChoice value={value} onChange={choose} />
       {valueAt(target, 'document', 'metadata', 'pawl', 'onMigrate') !== undefined && (
         <ApprovedChoice value={value} onChange={choose} />
       )}

@@ -3,7 +3,7 @@ import { Checkbox, Field, Select } from '../ui';
 
 export type Choices = Pick<
   Schemas['MigrateRequest'],
-  'renewDeadlines' | 'keepApproved' | 'changeApproved'
+  'renewDeadlines' | 'keepApproved' | 'changeApproved' | 'accept'
 >;
 
 interface ChoiceProps {
@@ -17,6 +17,16 @@ export function DeadlineChoice({ value, onChange }: ChoiceProps) {
       label="Apply the new deadlines, counted from when each wait started"
       checked={value.renewDeadlines ?? false}
       onChange={({ target }) => onChange({ renewDeadlines: target.checked || undefined })}
+    />
+  );
+}
+
+export function InputChoice({ value, onChange }: ChoiceProps) {
+  return (
+    <Checkbox
+      label="Let a task read the result of another task than before"
+      checked={value.accept ?? false}
+      onChange={({ target }) => onChange({ accept: target.checked || undefined })}
     />
   );
 }

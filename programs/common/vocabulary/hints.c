@@ -47,6 +47,7 @@ static const struct {
     {REASON_MIGRATION_BLOCKED, "needsInput", input},
     {REASON_MIGRATION_CHANGES_APPROVED, NULL,
      "pass --keep-approved or --change-approved; --dry-run shows the values"},
+    {REASON_MIGRATION_CHANGES_INPUT, NULL, "pass --accept if the task is meant to read that data"},
     {REASON_MIGRATION_LACKS_DATA, NULL, "use pawl wf set with --variables or --input"},
     {REASON_NODE_DRAINED, NULL, "pawl node resume NODE ends the drain"},
     {REASON_NODE_IN_MAINTENANCE, NULL, "pawl node resume NODE ends the maintenance"},

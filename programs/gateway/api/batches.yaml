@@ -135,7 +135,9 @@ components:
           description: With `retry`, keep the recorded arguments where a function's now differ.
         accept:
           type: boolean
-          description: With `retry`, continue with the doubtful values that have stopped the runs.
+          description: >-
+            With `retry`, continue with the doubtful values that have stopped the runs. With
+            `migrate`, let a task read the result of another task.
         outputs:
           type: object
           additionalProperties: true

@@ -312,6 +312,9 @@ components:
           type: boolean
           description: Keep the approved values that `onMigrate` would change.
         changeApproved: {type: boolean, description: 'Change those values, without a new approval.'}
+        accept:
+          type: boolean
+          description: Migrate although a task that is still ahead would read another task's result.
       example: {version: 1.1.0, taskMap: {charge: pay}}
     ForkRequest:
       type: object

@@ -667,6 +667,8 @@ type LoopProgress struct {
 
 // MigrateRequest is a schema of the HTTP API.
 type MigrateRequest struct {
+	// Migrate although a task that is still ahead would read another task's result.
+	Accept bool `json:"accept,omitempty"`
 	// The user on whose behalf you act, recorded after your credential's name.
 	Actor string `json:"actor,omitempty"`
 	// Change those values, without a new approval.

@@ -15,7 +15,7 @@ import (
 // payload encodes a value inside a request as a function would.
 type payload struct{ value any }
 
-func (p payload) MarshalJSON() ([]byte, error) { return function.Encode(p.value) }
+func (p payload) MarshalJSON() ([]byte, error) { return function.EncodeWhole(p.value) }
 
 func (f Function[Input, Output]) request(input Input, r api.StartRequest) api.StartRequest {
 	if r.Definition, r.Input = f.Name, (payload{&input}); r.Version == "" {

@@ -119,7 +119,7 @@ func (ctx *Context) ContinueWith(input any) error {
 		return err
 	}
 
-	data := ctx.execution.Encode("the next input", input)
+	data := ctx.execution.EncodeWhole("the next input", input)
 	if err := ctx.checkInput(data); err != nil {
 		ctx.execution.Abort("the next input does not have the function's type: %v", err)
 	}

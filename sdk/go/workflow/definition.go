@@ -82,7 +82,7 @@ func (f Function[Input, Output]) document(namespace, version string) ([]byte, er
 		"defaults": "safe", "cleanUpMs": milliseconds(f.CleanUp), "calls": compact(calls),
 		"mayFail": f.MayFail,
 	})
-	return function.Encode(compact(object{
+	return function.EncodeWhole(compact(object{
 		"document": object{
 			"dsl": "1.0.3", "namespace": namespace, "name": f.Name, "version": version,
 			"metadata": object{"pawl": compact(metadata)},

@@ -98,7 +98,7 @@ func (u Update[Data, Reply]) Next(ctx *Context) *Future[*Request[Data, Reply]] {
 // Reply sends the reply.
 func (r *Request[Data, Reply]) Reply(reply Reply) {
 	if r.execution.Enter() == nil {
-		r.execution.Reply(r.message, r.execution.Encode("the reply", &reply))
+		r.execution.Reply(r.message, r.execution.EncodeWhole("the reply", &reply))
 	}
 }
 

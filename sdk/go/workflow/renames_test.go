@@ -118,3 +118,21 @@ func TestDefaultsChangesNothing(t *testing.T) {
 	_, err := order.Definition("default")
 	contains(t, err, `must be "safe", not "save"`)
 }
+
+func TestARenameToAnUnrelatedNameIsFoundByItsType(t *testing.T) {
+	namespace := pawltest.Namespace(t)
+	beginOrder(t, namespace, release[before, before, before](uncached(namespace), before{4900}))
+
+	next := release[unrelated, before, before](uncached(namespace), before{4900})
+	_, err := workflowtest.ReplayOpenRuns(background, namespace.Client, next)
+	contains(t, err, "order has probably renamed Amount to Cents in the input")
+}
+
+func TestAMemberThatWasNeverReadIsNotLost(t *testing.T) {
+	type note struct{ Text string }
+	namespace := pawltest.Namespace(t)
+	beginOrder(t, namespace, release[note, before, before](uncached(namespace), before{4900}))
+
+	next := release[unrelated, before, before](uncached(namespace), before{4900})
+	equal(t, "1 <nil>", fmt.Sprint(workflowtest.ReplayOpenRuns(background, namespace.Client, next)))
+}

@@ -58,7 +58,7 @@ func (f Function[Input, Output]) Schedules(
 func (h ScheduleHandle[Input]) Set(
 	ctx context.Context, s Schedule, opts ...pawl.CallOption,
 ) (*api.Schedule, error) {
-	input, err := function.Encode(s.Input)
+	input, err := function.EncodeWhole(s.Input)
 	if err == nil {
 		err = checkData[Input](input)
 	}

@@ -141,7 +141,7 @@ func (s Step[Input, Output]) Start(ctx *Context, input Input) *Future[Output] {
 		command := e.WithArguments(d.command(ctx), "the input", &input)
 		return e.Start(command, function.Handling{
 			WaitForStopMs: milliseconds(s.WaitForStop), PauseOnError: s.PauseOnError,
-			IsReversible: d.compensation != nil,
+			IsReversible: d.compensation != nil, IsHarmless: s.Harmless,
 			SeesSpelling: function.ResultTraits[Output](e).SeesSpelling,
 		})
 	})

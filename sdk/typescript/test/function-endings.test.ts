@@ -221,11 +221,6 @@ describe('a continuation', () => {
 
 test.each<[string, RegExp, Body]>([
   [
-    'forEach',
-    /drops work \(function-endings/,
-    async () => ['a'].forEach(async (a) => await work(a)),
-  ],
-  [
     'equal inline steps',
     /step pay .* pass \{ input/,
     (ctx) => Promise.all([1, 2, 3].map((n) => ctx.step('pay', () => n))),
@@ -246,6 +241,19 @@ test.each<[string, RegExp, Body]>([
 ])('%s logs one line', async (_, line, body) => {
   await (await start(body)).run.result();
   expect(warnings).toEqual([expect.stringMatching(line)]);
+});
+
+test('forEach stops the run before any step, and corrected code continues it', async () => {
+  let isCorrected = false;
+  const { run } = await start(async () => {
+    if (isCorrected) return await Promise.all(['a', 'b'].map((each) => work(each)));
+    return ['a', 'b'].forEach(async (each) => await work(each));
+  });
+  await expect(run.result()).rejects.toThrow(/without the outcome .*function-endings.*'work'/);
+
+  isCorrected = true;
+  await run.retry();
+  expect(await run.result()).toHaveLength(2);
 });
 
 test('a replay notices inline steps that have swapped their inputs', async () => {

@@ -58,7 +58,7 @@ test.each([[['sku']], [{ sku: z.string() }], [z.date()], [{ '~standard': {} }], 
 test('each kind of operation can change its fields, but not its values', async () => {
   const [go, packed] = [signal('go'), signal('packed', { schema: Item })];
   const inner = workflow('inner', '1.0.0', async () => null);
-  let item: object = { sku: 'a', size: 4 };
+  let item: object = { sku: 'a', size: 'L' };
   const flow = workflow('flow', '1.0.0', async (ctx) => {
     await step('pack', { fields: Item })(item);
     await step({ type: 'pack', '~check': { shape: 'Item', records } })(item);

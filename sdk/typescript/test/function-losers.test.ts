@@ -61,8 +61,9 @@ test.each([
   expect(ids).toEqual(expected);
 });
 
-test('the loser of a race is listed if it still runs at the return', async () => {
-  expect(await listed(() => Promise.race([hold(2000), hold(1000)]))).toEqual([1]);
+test('the loser of a race stops the run if it still runs at the return', async () => {
+  const race = () => Promise.race([hold(2000), hold(1000)]);
+  await expect(listed(race)).rejects.toThrow('without the outcome of work');
 });
 
 /** Starts a second step after `firstMs`, which takes `secondMs`. */

@@ -22,9 +22,11 @@ const SCHEMAS = {
 };
 
 function named(...given: Parameters<typeof renames>): string | null {
-  const found = renames(...given).map(({ prefix, lost, gained }) =>
-    [lost, gained].map((names) => names.map((name) => prefix + name).join(', ')).join(' > '),
-  );
+  const found = renames(...given)
+    .filter(({ gained }) => gained.length > 0)
+    .map(({ prefix, lost, gained }) =>
+      [lost, gained].map((names) => names.map((name) => prefix + name).join(', ')).join(' > '),
+    );
   return found.join('; ') || null;
 }
 
@@ -73,6 +75,7 @@ async function serve(space: Space, flow: Release) {
 
 const PLACES = [
   ['the message paid', 'amountCents'],
+  ['the message paid', 'cents'],
   ['the arguments of reserve', 'cents'],
 ];
 
@@ -114,4 +117,10 @@ test("a sender's extra member pauses no run of unchanged code", async () => {
   const space = await testNamespace();
   await begin(space, flow as Release);
   expect(await replayOpenRuns(space.client, flow)).toBe(1);
+});
+
+test('a member that was never read is not lost when a field of its type is added', async () => {
+  const space = await testNamespace();
+  await begin(space, release('total', 'the message paid'));
+  expect(await replayOpenRuns(space.client, release('cents', 'the message paid'))).toBe(1);
 });

@@ -38,6 +38,24 @@ CHANGES: tuple[Change, ...] = (
         'test_function_values::'
         'test_the_secret_of_a_model_arrives_masked_with_a_warning[Login-password5]': 'failed',
     }),
+    Change('A function completed although it dropped work or an error.', {
+        'function-endings::forEach logs one line': 'failed',
+        'function-losers::the loser of a race is listed if it still runs at the return': 'failed',
+        'FunctionWarningTest::theDroppedStepsOfALineAreLoggedOnceForEachRun': 'failed',
+        **{'test_conformance::test_a_fault_at_every_turn_changes_nothing'
+           f'[dropped-step-Fault.NONE-{language}]': 'failed'
+           for language in ('java', 'python', 'typescript', 'go')},
+        **{f'test_conformance::test_an_unread_error_is_reported[{failure}-{ending}]': 'failed'
+           for failure in ('step-java', 'step-python', 'step-typescript', 'step-go',
+                           'crash-python', 'crash-typescript')
+           for ending in ('return', 'continue')},
+    }),
+    Change('Inline steps without an input only got a warning, also where they were right.', {
+        'test_conformance::test_a_fault_at_every_turn_changes_nothing'
+        '[inline-steps-without-inputs-Fault.NONE-python]': 'failed',
+        'test_function_values::'
+        'test_the_sandbox_warns_only_of_concurrent_steps_without_an_input': 'failed',
+    }),
     Change('A function without the option `defaults` was unsafe, and had another definition.', {
         'TestOnlyANewVersionGainsSafeDefaults': 'not run',
         'TestOnlyANewVersionGainsSafeDefaults/begin': 'not run',

@@ -212,10 +212,11 @@ def test_a_save_and_its_migration_state_their_consequences(test):
     edited = definition('a', '{ rest: { wait: PT0.001S } }', '{ tell: { call: tell } }', reader,
                         version='1.1.0')
     assert f'a.yaml: warning: {warning}' in project.save('a', edited, 'deployed default/a@1.1.0')
-    dry = test.pawl_ok('wf', 'migrate', 'one', '--to', '1.1.0', '--dry-run').out
+    dry = test.pawl_ok('wf', 'migrate', 'one', '--to', '1.1.0', '--accept', '--dry-run').out
     assert warning in dry and 'rest keeps its old deadline' in dry and '--renew-deadlines' in dry
 
-    batch = ('batch', 'migrate', '--query', 'definition = a', '--to', '1.1.0', '--renew-deadlines')
+    batch = ('batch', 'migrate', '--query', 'definition = a', '--to', '1.1.0', '--accept',
+             '--renew-deadlines')
     rows = test.pawl_ok(*batch, '--dry-run').out.splitlines()
     assert ['2' in row.split() for row in rows if 'expires immediately' in row] == [True], rows
     test.pawl_ok(*batch, '--yes', '--wait')

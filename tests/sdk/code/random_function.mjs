@@ -37,7 +37,7 @@ const decline = step('decline', () => {
 });
 
 const concurrent = workflow('concurrent', '1.0.0', async (ctx, seed) => {
-  let [state, digest, count, isOver] = [seed + 1, 0, 0, false];
+  let [state, digest, count, running, isOver] = [seed + 1, 0, 0, 0, false];
   const [kept, noted] = [[], []];
   const below = (limit) => (state = (state * 48271) % 2147483647) % limit;
   const see = (number) => (digest = (digest * 31 + number) % 1_000_003);
@@ -73,9 +73,11 @@ const concurrent = workflow('concurrent', '1.0.0', async (ctx, seed) => {
   async function node(depth) {
     const choices = depth > 0 ? groups : leaves;
     const kind = below(choices.length);
+    running++;
     try {
       await choices[kind](Array(2 + below(2)).fill(() => node(depth - 1)));
     } finally {
+      running--;
       see(10 * depth + kind);
     }
   }
@@ -95,6 +97,7 @@ const concurrent = workflow('concurrent', '1.0.0', async (ctx, seed) => {
   await Promise.all([tree(), note('gate'), tree()]);
   await Promise.all([tree(), finish()]);
   isOver = true; // The losers of races are still running.
+  await ctx.until(() => running === 0);
   if (seed % 2) await ctx.compensate();
   return { kept: seed % 2 ? [] : kept, noted };
 });

@@ -47,7 +47,7 @@ async def decline(step):
 async def concurrent(ctx, seed):
     choose, numbers, seen = random.Random(seed), itertools.count(), []
     slots, lock = asyncio.Semaphore(2), asyncio.Lock()
-    kept, noted, is_over = [], [], False
+    kept, noted, running, is_over = [], [], [], False
 
     def arguments():
         return {'name': next(numbers), 'seen': zlib.crc32(repr(seen).encode())}
@@ -62,9 +62,11 @@ async def concurrent(ctx, seed):
         kind = choose.randrange(4, 9) if depth else choose.randrange(4)
         children = [lambda: node(depth - 1)] * choose.randrange(2, 4)
         with contextlib.suppress(pawl.StepFailed, TimeoutError):
+            running.append(kind)
             try:
                 await (group(kind, children) if depth else leaf(kind))
             finally:
+                running.remove(kind)
                 seen.append(kind)
 
     async def leaf(kind):
@@ -110,6 +112,7 @@ async def concurrent(ctx, seed):
     await asyncio.gather(node(2), note('gate'), node(2))
     await asyncio.gather(node(2), finish())
     is_over = True  # The tasks of a cancelled asyncio.wait are still running.
+    await ctx.until(lambda: not running)
     if seed % 2:
         await ctx.compensate()
     return {'kept': [] if seed % 2 else kept, 'noted': noted}

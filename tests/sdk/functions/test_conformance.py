@@ -9,6 +9,7 @@ import pytest
 from conformance import histories, peers
 from conformance.harness import Fault, Run
 from conformance.scenarios import (
+    ACCEPT,
     CANCEL,
     HOUR,
     MINUTE,
@@ -85,14 +86,36 @@ def test_a_state_that_is_too_large_is_named(play, language):
     for failure in (step('bad'), op('crash')) for each in peers.LANGUAGES
     if failure['op'] == 'step' or each not in peers.SEQUENTIAL  # A future runs no code.
 ])
-def test_an_unread_error_is_reported(play, failure, ending, language):
+def test_an_unread_error_stops_the_run_until_it_is_accepted(play, failure, ending, language):
     program = [op('start', failure, name='x'), sleep(MINUTE), *ending]
-    run = play(language, Scenario(program, None), Fault.EVICTION)
+    name = 'work' if failure['op'] == 'step' else 'branch'
+    stopped = play(language, Scenario(program, None), Fault.EVICTION)
+    assert stopped.outcome.status == 'paused'
+    assert f"has not read, for '{name}'" in stopped.incidents[0]['detail']
+    assert any('unread error' in each for each in stopped.warnings) == (name == 'branch')
 
+    run = play(language, Scenario(program, None, ACCEPT), Fault.EVICTION)
     assert run.outcome.status == 'completed'
-    assert len([each for each in run.warnings if 'unread error' in each]) == 1
     if not ending:  # After a continuation, the outcome is that of the next run.
-        assert run.outcome.listed == ['work' if failure['op'] == 'step' else 'branch']
+        assert run.outcome.listed == [name]
+
+
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+@pytest.mark.parametrize('fault', [Fault.EVICTION, Fault.CARRIED_TURN], ids=str)
+def test_only_harmless_or_cancelled_work_can_be_left_behind(play, fault, language):
+    def left(work, *rest):
+        program = [op('start', work, name='x'), step('a'), *rest]
+        return play(language, Scenario(program, None), fault)
+
+    for work in step('slow'), step('slow', inline=True), op('child', sleep(HOUR)):
+        run = left(work)
+        assert run.outcome.status == 'paused', work
+        assert re.search(f"without the outcome .*{SOURCE}", run.incidents[0]['detail']), work
+        assert left(work, op('cancel', name='x')).outcome.status == 'completed', work
+
+    for label in 'slow', 'bad':
+        run = left(step(label, harmless=True), sleep(1))
+        assert (run.outcome.status, run.warnings) == ('completed', []), label
 
 
 @pytest.mark.parametrize('language', peers.LANGUAGES)

@@ -81,10 +81,18 @@ def test_a_cancelled_step_that_states_its_effect_is_unsettled(play):
     assert (run.outcome.status, run.listed_notes) == ('cancelled', [None])
 
 
-def test_a_failed_job_with_a_pending_compensation_can_still_be_reversed(play):
-    assert play(hold('a'), step('bad')).outcome.status == FAILED
-    run = play(hold('a'), step('bad'), client=CANCEL)
-    assert run.outcome.effects == ['hold a', 'undo hold a']
+@pytest.mark.parametrize('failure', [step('bad'), op('fail'), op('child', hold('c'), step('bad'))],
+                         ids=['step', 'function', 'child'])
+def test_a_failed_job_compensates_and_calls_nobody(play, failure):
+    run = play(hold('a'), hold('b'), failure)
+    assert (run.outcome.status, needs_operator(run)) == (FAILED, False)
+
+    held = [each for each in run.outcome.effects if each.startswith('hold')]
+    assert run.outcome.effects == held + [f'undo {each}' for each in reversed(held)]
+
+
+def test_a_failed_job_keeps_what_it_has_committed(play):
+    assert play(hold('a'), op('commit'), step('bad')).outcome.effects == ['hold a']
 
 
 @pytest.mark.parametrize('may_fail', [False, True])

@@ -9,6 +9,7 @@
  *    rules of a new run. Under rules 2, a cancel spares only the steps named `tidy`.
  * 5. A job leaves no error uncaught that has `mayFail`, and the effect ledger takes its steps
  *    without a compensation for harmless.
+ * 6. Most endings cancel the open work first. The others stop the run if there is any.
  */
 #include <assert.h>
 #include <stdarg.h>
@@ -188,6 +189,8 @@ static void work_add(struct program *program, unsigned long long now_ms)
 static void ending_add(struct program *program)
 {
     const bool is_unusual = chance(program, program->is_entity ? 50 : 15);
+    if (program->is_entity || (!is_unusual && chance(program, 70)))
+        work_cancel(program);
     command_open(program, !is_unusual ? "return" : program->is_entity ? "continue" : "fail");
     say(program, "}");
 }

@@ -352,7 +352,7 @@ static void a_stop_waits_for_a_draining_step_but_not_for_a_queued_one(void **sta
 static void a_return_lists_a_step_that_it_drops(void **state)
 {
     (void)state;
-    turn("w", START WORK(1, "") WORK(2, "") CANCEL(1) RETURN(1), RULES_2);
+    turn_end_early("w", START WORK(1, "") WORK(2, "") CANCEL(1) RETURN(1));
     assert_json(ending(), "['completed','dropped']");
 }
 
@@ -361,7 +361,8 @@ static void a_return_lists_a_step_between_its_attempts(void **state)
     (void)state;
     turn("w", START WORK(1, "") WORK(2, ""), RULES_2);
     fail_step("w", 1, outage);
-    carry("w", 2, RESULT(2) RETURN(1));
+    complete("w", 2);
+    turn_end_early("w", RESULT(2) RETURN(1));
     assert_json(ending(), "['completed','dropped']");
 }
 
@@ -370,7 +371,8 @@ static void a_continuation_lists_an_unread_error(void **state)
     (void)state;
     turn("w", START WORK(1, ""), RULES_2);
     const struct msg_target first = {.run = assigned("w", 1).handout.run};
-    carry("w", 1, RESULT(1) COMMAND("'continue', 'unread': 'mail'"));
+    complete("w", 1);
+    turn_end_early("w", RESULT(1) COMMAND("'continue', 'unread': 'mail'"));
     assert_json(driver_ask(REQUEST_SHOW, &schema_target, &first, "[.unknownSteps[].cause]"),
                 "['dropped']");
 

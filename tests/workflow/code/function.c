@@ -140,6 +140,15 @@ void turn(const char *id, const char *events, const char *members)
     assert_accepted(id, report(assigned(id, 0), outcome));
 }
 
+void turn_end_early(const char *id, const char *events)
+{
+    const struct msg_report outcome = {.turn = next_turn(id, events, "")};
+    const struct msg_control answer = {.act = CONTROL_RETRY, .accepts_doubt = true};
+
+    while (strcmp(report(assigned(id, 0), outcome), "accepted") != 0)
+        assert_int_equal(driver_control(id, answer), PAWL_OK);
+}
+
 void turn_under_rules_1(const char *id, const char *events, const char *members)
 {
     const uint32_t level = driven.level;

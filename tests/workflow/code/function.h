@@ -49,6 +49,8 @@ struct bytes next_turn(const char *id, const char *events, const char *members);
 /* These assert that the turn is accepted. The second one completes a step with its arguments. */
 void turn(const char *id, const char *events, const char *members);
 void carry(const char *id, uint32_t operation, const char *events);
+/* Takes a turn that may end the function too early, and accepts each doubt about that. */
+void turn_end_early(const char *id, const char *events);
 /* Takes the first turn of a run that is older than the cluster version. */
 void turn_under_rules_1(const char *id, const char *events, const char *members);
 /* Like `carry`, but without a turn. */

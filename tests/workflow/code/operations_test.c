@@ -115,7 +115,8 @@ static void a_return_drains_steps_that_have_a_compensation(void **state)
 {
     (void)state;
     turn("w", text(START WORK(1, "") WORK(2, UNDOABLE) WORK(3, "") "%s", sleep_for(4, 9000)), "");
-    carry("w", 1, RESULT(1) RETURN(5));
+    complete("w", 1);
+    turn_end_early("w", RESULT(1) RETURN(5));
     assert_json(status_of("w"), "'running'");
     assert_string_equal(running("w"), "work");
 
@@ -201,7 +202,7 @@ static void a_return_lists_unconsumed_results_that_have_a_compensation(void **st
     for (uint32_t id = 1; id <= 3; id++)
         complete("w", id);
 
-    turn("w", RESULT(1) RETURN(1), "");
+    turn_end_early("w", RESULT(1) RETURN(1));
     assert_json(status_of("w"), "'completed'");
     assert_only_listed("w", key);
 }
@@ -453,7 +454,7 @@ static void a_return_lists_only_an_unused_child_that_has_compensations(void **st
         driver_start("fn", id, "null");
         child_complete(id, cases[i].options);
 
-        turn(id, cases[i].events, "");
+        turn_end_early(id, cases[i].events);
         assert_json(driver_show(id, "[.unknownSteps[]?.items]"), cases[i].listed);
     }
 }

@@ -215,7 +215,7 @@ static void one_decision_ends_the_widest_run(void **state)
     issue("w", 4096, SLEEP, MORE);
     issue("w", 64, HEAVY_STEP, MORE);
     steps_detach("w", last_id - 63, last_id);
-    turn("w", RETURN(1), "");
+    turn_end_early("w", RETURN(1));
     assert_int_equal(header_of("w").status, RUN_COMPLETED);
     assert_in_range(driven.cost.writes_max, 1, DECISION_WRITES_MAX);
 
@@ -250,7 +250,7 @@ static void unused_work_beyond_the_list_is_counted_once(void **state)
     const char *ids = "";
     for (uint32_t id = 1; id <= UNUSED_COUNT; id++)
         ids = text("%s%u,", ids, id);
-    turn("w", text(COMMAND("'return', 'losers': [%s]"), ids), "");
+    turn_end_early("w", text(COMMAND("'return', 'losers': [%s]"), ids));
     assert_int_equal(header_of("w").unknown_count, UNUSED_COUNT);
 }
 

@@ -51,7 +51,8 @@ static void a_step_does_not_wait_behind_children_or_listens(void **state)
     commands_issue(260, "'listen', 'type': 'news'");
     turn("w", WORK(400, ""), "");
     assert_string_equal(offered("kid"), "start");
-    carry("w", 400, RESULT(400) RETURN(1));
+    complete("w", 400);
+    turn_end_early("w", RESULT(400) RETURN(1));
     assert_json(driver_show("kid", ".status"), "'cancelled'");
 }
 

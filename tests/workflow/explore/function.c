@@ -48,6 +48,15 @@ static void cancel_add(struct buffer *out, const struct code_row *code)
     json_add(out, "{'command': 'return', 'value': {}}");
 }
 
+/* A function cannot return while it drops work. */
+static void others_cancel(struct buffer *out, const struct code_row *code)
+{
+    const struct code_operation *operations = code->operations.elements;
+    for (size_t i = 0; i < code->operations.count; i++)
+        if (operations[i].id != COMPENSATE_ID)
+            json_add(out, ", {'command': 'cancel', 'id': %u}", operations[i].id);
+}
+
 /* Adds what follows the result of the operation `id`, or the start if that is 0. */
 static void sequel_add(struct buffer *out, const struct shape *shape, const struct code_row *code,
                        uint32_t id, int item)
@@ -92,12 +101,14 @@ static void turn_write(struct buffer *out, const struct shape *shape, const stru
     json_add(out, id == 0 ? "{'input': '%.*s'}" : "{'input': '%.*s', 'id': %d}", TEXT_OF(kind),
              (int)id);
     const bool has_caught = operation_find(code, COMPENSATE_ID) != NULL;
-    if (id == COMPENSATE_ID)
+    if (id == COMPENSATE_ID) {
+        others_cancel(out, code);
         operation_add(out, NULL, 0, item);
-    else if (is_error && !has_caught)
+    } else if (is_error && !has_caught) {
         json_add(out, ", {'id': %d, 'command': 'compensate'}", COMPENSATE_ID);
-    else if (!has_caught)
+    } else if (!has_caught) {
         sequel_add(out, shape, code, (uint32_t)id, item);
+    }
     json_add(out, "]}");
 }
 

@@ -56,7 +56,7 @@ static const struct {
     {ACTION_MIGRATE,
      IF_ALIVE,
      "",
-     {.act = CONTROL_MIGRATE, .version = BYTES_INITIAL(SECOND_VERSION)}},
+     {.act = CONTROL_MIGRATE, .version = BYTES_INITIAL(SECOND_VERSION), .accepts_doubt = true}},
     {ACTION_FORK, IF_OPEN | IF_FINISHED, ".b", {.act = CONTROL_FORK, .task = BYTES_INITIAL("b")}},
     {ACTION_FORK, IF_OPEN | IF_FINISHED, ".q", {.act = CONTROL_FORK, .task = BYTES_INITIAL("q")}},
     {ACTION_DELETE, IF_FINISHED, "", {.act = CONTROL_DELETE}},

@@ -357,7 +357,7 @@ static void error_leave_unread(enum step_effect effect)
 {
     turn("w", START STEP(1, "work", ""), RULES_2);
     fail_step("w", 1, failure(effect).fault);
-    turn("w", ERROR(1) COMMAND("'return', 'unread': 'a'"), "");
+    turn_end_early("w", ERROR(1) COMMAND("'return', 'unread': 'a'"));
 }
 
 static void test_an_unread_rejection(void **state)

@@ -127,6 +127,7 @@ static void family_act(struct scenario *scenario)
     const uint32_t incident = tokens[repair_draw(scenario, row.tokens.count)].incident;
     if (scenario->is_migrating && repair_draw(scenario, 3) == 0) {
         control.act = CONTROL_MIGRATE;
+        control.accepts_doubt = true; /* few random versions keep all inputs */
         control.version = bytes_string(versions[repair_draw(scenario, 2)]);
     } else if (incident != 0) {
         control.act = acts[repair_draw(scenario, sizeof acts)];

@@ -264,12 +264,32 @@ static void test_a_dry_run_names_only_what_is_ahead(void **state)
     (void)state;
     steps_start(SAFE DO(WORK("a") PAUSE READER));
     driver_deploy(SECOND DO(WORK("a") NEW PAUSE READER));
-    ACCEPTED(MIGRATE, .is_dry_run = true);
+    ACCEPTED(MIGRATE, .is_dry_run = true, .accepts_doubt = true);
     STATES("/do/3/r" REPLACED);
 
     step_complete("/a/");
     ACCEPTED(MIGRATE, .is_dry_run = true);
     STATES("");
+}
+
+static void test_a_changed_input_needs_acceptance(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(WORK("a") PAUSE READER));
+    driver_deploy(SECOND DO(WORK("a") NEW PAUSE READER));
+    REJECTED("/do/3/r" REPLACED, MIGRATE, .is_dry_run = true);
+    REJECTED("/do/3/r" REPLACED, MIGRATE);
+    ACCEPTED(MIGRATE, .accepts_doubt = true);
+}
+
+static void test_a_task_that_has_its_input_needs_no_acceptance(void **state)
+{
+    (void)state;
+    steps_start(SAFE DO(WORK("a") WORK("n") TASK("r", "call: work")));
+    step_complete("/a/");
+    step_complete("/n/");
+    driver_deploy(SECOND DO(WORK("a") TASK("r", "call: work")));
+    ACCEPTED(MIGRATE);
 }
 
 /* ---- variables ---- */
@@ -391,6 +411,8 @@ int main(void)
         CASE(test_a_long_path_stays_whole),
         CASE(test_a_diff_accepts_harmless_edits),
         CASE(test_a_dry_run_names_only_what_is_ahead),
+        CASE(test_a_changed_input_needs_acceptance),
+        CASE(test_a_task_that_has_its_input_needs_no_acceptance),
         CASE(test_an_approved_value_changes_only_on_request),
         CASE(test_an_approved_value_can_be_kept),
         CASE(test_a_step_gets_new_values_only_if_it_had_no_effect),

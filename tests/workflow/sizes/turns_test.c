@@ -126,9 +126,9 @@ static void a_turn_is_accepted_exactly_up_to_its_limits(void **state)
         turn_judge(series(COMMAND("'cancel', 'id': #"), 1, 512 + excess), "", !excess);
         turn_judge("", text(", 'signals': [%s]", series("'t#',", 1, 64 + excess)), !excess);
         turn_judge("", text(", 'signals': ['a', '%s', 'b']", letters(256 + excess)), !excess);
-        turn_judge(
-            text(WORK(1, "") COMMAND("'return', 'losers': [%s]"), series("1,", 1, 1024 + excess)),
-            RULES_2, !excess);
+        turn_judge(text(WORK(1, ", 'harmless': true") COMMAND("'return', 'losers': [%s]"),
+                        series("1,", 1, 1024 + excess)),
+                   RULES_2, !excess);
         command_judge(CORRELATE("'b': '@'"), letters(1024 - 3 + excess), !excess);
 
         const char *exposing = run_start();

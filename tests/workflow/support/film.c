@@ -302,6 +302,7 @@ static bool do_control(struct film *film, const struct line *line)
                     .by = arena_copy(&film->lasting, bytes_string(option(line, "by"))),
                     .version = arena_copy(&film->lasting, bytes_string(option(line, "version"))),
                     .new_id = arena_copy(&film->lasting, bytes_string(option(line, "id"))),
+                    .accepts_doubt = has_word(line, "accept"),
                     .is_dry_run = has_word(line, "dry")}};
     if (option(line, "incident") != NULL)
         film->last.control.incident = (uint32_t)strtoul(option(line, "incident"), NULL, 10);

@@ -228,6 +228,7 @@ void play_migrate(struct play *play)
         if (i == 0 && play->is_mapped && play_draw(play, 2) == 0)
             map_choose(play, row, &command.control);
         if (command.control.act == CONTROL_MIGRATE) {
+            command.control.accepts_doubt = true; /* few random versions keep all inputs */
             command.control.renews_compensations = play->request_last % 4 == 0;
             command.control.renews_deadlines = play->request_last % 3 != 0;
             world_past(&play->world, &command);

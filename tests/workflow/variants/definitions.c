@@ -233,8 +233,8 @@ static void migrate_run(char *const *fields, FILE *out)
     actions_play(fields[0], fields[1]);
     driver_deploy(source_of("w", 2, fields[2]));
 
-    if (CONTROL(CONTROL_MIGRATE, .version = BYTES_LITERAL("2.0.0"), .is_dry_run = true) ==
-        PAWL_OK) {
+    if (CONTROL(CONTROL_MIGRATE, .version = BYTES_LITERAL("2.0.0"), .is_dry_run = true,
+                .accepts_doubt = true) == PAWL_OK) {
         const struct bytes loops =
             value_map_part(driven.decision.answer, BYTES_LITERAL("collected"));
         fputs(loops.size > 0 ? "accepted " : "accepted", out);

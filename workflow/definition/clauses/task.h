@@ -143,6 +143,7 @@ struct definition {
     struct bytes namespace_name, name, version;
     struct bytes value;
     bool compensates_on_fault;
+    bool may_fail;          /* it is a function with `mayFail` (tasks/code/may_fail.h) */
     bool is_standard;       /* no step is retried by default, and an uncaught error fails a run */
     bool records_arguments; /* the default of its tasks */
     bool listens_since_run; /* its runs record where in the log they started */

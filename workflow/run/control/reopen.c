@@ -32,7 +32,7 @@
 static enum pawl_error refuse(struct decide *decide, const struct run *run)
 {
     return wf_reject(decide, PAWL_E_CONFLICT, REASON(RUN_NOT_RESUMABLE),
-                     run->definition->compensates_on_fault
+                     run->definition->compensates_on_fault || run->definition->may_fail
                          ? "the run has failed, and what it had done was undone: start it again"
                          : "the run has failed under an earlier release, which did not keep where: "
                            "start it again");

@@ -98,6 +98,8 @@ struct decide {
     bool is_step_ruled_out;    /* the reported failure has ended the last attempt in doubt */
     bool is_turn_rejected;     /* the report is decided again, without its turn */
     struct bytes turn_error;   /* why that turn is invalid; empty: it is only stale */
+    /* About the ending in that turn (tasks/code/dropped_work.h), or NULL. */
+    const struct doubt *turn_doubt;
 };
 
 /* Blames the run for a defect from here on. */

@@ -537,9 +537,13 @@ static enum pawl_error move_doubt(struct decide *decide, struct run *run, struct
                                            : wf_halt_with_doubt(decide, run, token, DOUBTED_MOVE);
 }
 
-/* An answer lasts until the move is made, which a pause or another incident can postpone. */
-static void answers_expire(struct token *token)
+/* An answer lasts until the move is made, which a pause or another incident can postpone. One about
+ * the ending of a function is needed only in a later turn (tasks/code/dropped_work.c). */
+static void answers_expire(const struct run *run, struct token *token)
 {
+    if (run->definition->is_code && token == run->tokens)
+        return;
+
     const bool is_postponed =
         token->move.kind == MOVE_NONE &&
         (branch_place(&token->row) == BRANCH_PARKED || branch_place(&token->row) == BRANCH_STOPPED);
@@ -563,7 +567,7 @@ static enum pawl_error token_advance(struct decide *decide, struct run *run, str
             error = move_doubt(decide, run, token);
         TRY(error);
         if ((token->row.accepted.size | token->resolved_doubt) != 0)
-            answers_expire(token);
+            answers_expire(run, token);
         token->is_repeating = false;
     }
     return PAWL_OK;

@@ -10,10 +10,12 @@
  */
 #include "workflow/run/execute/raise.h"
 
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
 #include "workflow/run/commits/unfinished.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/compensate.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/limit.h"
@@ -69,14 +71,28 @@ static enum pawl_error fault_note(struct decide *decide, struct run *run, struct
     return fault_note_at(decide, run, token, wf_token_top(token));
 }
 
+/* A job that may fail has no operator who could cancel it. An error that an operator has given up
+ * on still leaves the choice to that operator. */
+static bool job_compensates(const struct decide *decide, const struct run *run)
+{
+    if (!run->definition->may_fail || run_code(&run->row) == NULL ||
+        run_code(&run->row)->ending != ENDING_FAIL)
+        return false;
+    return decide->context->level >= LEVEL_JOBS_REFUND &&
+           wf_undo_rule_applies(run, run->definition->tasks[0], EV_COMPENSATION_STARTED);
+}
+
 static enum pawl_error uncaught(struct decide *decide, struct run *run, struct token *token)
 {
     uint32_t result;
     struct task_frame *root = wf_token_top(token);
     TRY(wf_value_receive(decide, run, decide->fault.value, &result));
     TRY(wf_unfinished_fail(decide, run));
-    if (!run->definition->compensates_on_fault || run->undo_count == 0)
+    if (run->undo_count == 0 ||
+        !(run->definition->compensates_on_fault || job_compensates(decide, run)))
         return wf_run_close(decide, run, RUN_FAULTED, result);
+    if (run->row.code.count > 0)
+        code_row_clear(run_code(&run->row));
     TRY(wf_timer_clear(decide, run, &root->timeout_us, &root->timeout_timer));
     run->failed = (struct list){NULL, 0}; /* what it has done will be undone */
     run->row.result = result;

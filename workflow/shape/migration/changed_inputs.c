@@ -255,12 +255,23 @@ static enum pawl_error change_add(struct comparison *comparison, const struct ta
     return PAWL_OK;
 }
 
+static bool is_empty(const struct producer_set *set)
+{
+    for (size_t i = 0; i < sizeof set->words / sizeof *set->words; i++)
+        if (set->words[i] != 0)
+            return false;
+    return true;
+}
+
 static enum pawl_error reader_check(struct comparison *comparison, const struct task *reader,
                                     const struct producer_set *old,
                                     const struct producer_set *fresh)
 {
     enum { CANDIDATES_MAX = 8 }; /* bounds the work of a dry run */
     const struct definition *to = comparison->tasks->to;
+    if (is_empty(old)) /* no run could reach the reader */
+        return PAWL_OK;
+
     for (uint32_t i = to->task_count, count = 0; i-- > 0 && count < CANDIDATES_MAX;) {
         const struct task *former = comparison->former[i];
         if (!producer_set_has(fresh, i) || (former != NULL && producer_set_has(old, former->index)))

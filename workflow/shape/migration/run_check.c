@@ -1,6 +1,7 @@
 #include "workflow/shape/migration/run_check.h"
 
 #include "proto/base/array.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/blocks.h"
 #include "workflow/definition/read/node.h"
@@ -270,6 +271,33 @@ static uint32_t first_task_ahead(const struct run_check *check)
     return first;
 }
 
+/* A task that has started keeps the input that it got, and the workflow's output is no input. */
+static bool changes_run(const struct changed_input *change, uint32_t earliest)
+{
+    const bool is_producer_ahead =
+        change->producer->index != 0 && change->producer->last >= earliest;
+    return change->reader->index != 0 && (is_producer_ahead || change->reader->index > earliest);
+}
+
+static bool needs_acceptance(const struct decide *decide)
+{
+    const struct msg_control *control = &decide->command->control;
+    return control->act == CONTROL_MIGRATE && !control->accepts_doubt &&
+           decide->context->level >= LEVEL_DOUBTS;
+}
+
+static enum pawl_error input_reject(struct run_check *check, const struct changed_input *change)
+{
+    const struct bytes version = check->run->definition->version;
+    return wf_reject(check->decide, PAWL_E_CONFLICT,
+                     REASON_WITH(check->decide->arena, MIGRATION_CHANGES_INPUT,
+                                 named_text("version", version),
+                                 named_text("task", change->reader->pointer)),
+                     "cannot migrate to version %.*s: %.*s; nothing was changed; pass the data on "
+                     "with 'output: { as: $input }' in another version, or accept the change",
+                     TEXT_OF(version), TEXT_OF(change->message));
+}
+
 /* A new producer that the run has passed will not run, and so replaces nothing. */
 static enum pawl_error inputs_report(struct run_check *check, const struct counterparts *tasks)
 {
@@ -281,10 +309,13 @@ static enum pawl_error inputs_report(struct run_check *check, const struct count
         const bool is_added = producer != 0 && tasks->back[producer] == 0;
         if (each->reader->last < earliest || (is_added && each->producer->last < earliest))
             continue;
+        if (needs_acceptance(check->decide) && changes_run(each, earliest))
+            return input_reject(check, each);
 
         const struct consequence consequence = {CONSEQUENCE_INPUT_CHANGED, each->reader,
                                                 .message = each->message};
-        TRY(wf_consequence_add(check->decide, check->run, consequence));
+        if (wf_is_preview(check->decide))
+            TRY(wf_consequence_add(check->decide, check->run, consequence));
     }
     return PAWL_OK;
 }
@@ -299,7 +330,7 @@ enum pawl_error migrated_run_check(struct decide *decide, struct run *run,
         error = tokens_check(&check);
     if (error == PAWL_OK && check.position_count > 0)
         error = empty_fields_report(decide, run, tasks->from, first_task_ahead(&check));
-    if (error == PAWL_OK && wf_is_preview(decide))
+    if (error == PAWL_OK && (wf_is_preview(decide) || needs_acceptance(decide)))
         error = inputs_report(&check, tasks);
     arena_done(&arena);
     return error;

@@ -13,6 +13,7 @@
 #include "workflow/run/recovery/clean_up.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/admission.h"
+#include "workflow/tasks/code/dropped_work.h"
 #include "workflow/tasks/code/inputs.h"
 #include "workflow/tasks/code/lanes.h"
 #include "workflow/tasks/code/omissions.h"
@@ -211,7 +212,7 @@ static enum pawl_error turn_dispatch(struct decide *decide, struct run *run, boo
         code->rules = CODE_RULES_MAX;
     wf_token_enter(run->tokens, CODE_TURN, input);
     *has_moved_out = true;
-    return PAWL_OK;
+    return code_ending_halt(decide, run);
 }
 
 /* The function has answered the cancel, so the operations that it has spared continue. */

@@ -6,6 +6,7 @@
 
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/calls/function.h"
+#include "workflow/definition/calls/reads.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/version.h"
 #include "workflow/run/decision/decision.h"
@@ -317,6 +318,21 @@ static enum pawl_error commit_read(struct decide *decide, const struct members *
     return PAWL_OK;
 }
 
+static bool only_reads(const struct definition *definition, const struct code_command *command)
+{
+    const struct code_operation *operation = &command->operation;
+    if (operation->task <= CODE_STEP)
+        return operation->task == CODE_STEP && operation->compensation.size == 0 &&
+               !operation->is_at_most_once && !operation->commits_workflow &&
+               step_is_read(operation->type, command->value);
+
+    const struct task *call = definition->tasks[operation->task];
+    const struct bytes with = value_map_part(call->source, BYTES_LITERAL("with"));
+    return call->compensation == NULL && !call->is_at_most_once && !call->is_committing_step &&
+           call->callback_secret.size == 0 &&
+           step_is_read(call->call_type, with.size > 0 ? with : command->value);
+}
+
 static enum pawl_error step_read(struct decide *decide, const struct run *run,
                                  const struct members *members, struct code_command *command)
 {
@@ -591,6 +607,7 @@ enum pawl_error code_command_read(struct decide *decide, const struct run *run, 
                           &command_out->operation.timeout_us));
     TRY(own_read(decide, run, &members, command_out));
 
+    command_out->operation.is_read = only_reads(run->definition, command_out);
     command_out->operation.may_fail =
         code_may_fail(run->definition, &command_out->operation, command_out->value);
     return PAWL_OK;

@@ -19,7 +19,7 @@ static bool call_may_fail(const struct task *call, struct bytes input)
 bool code_may_fail(const struct definition *definition, const struct code_operation *operation,
                    struct bytes arguments)
 {
-    if (!code_spec_of(definition)->may_fail || operation->commits_workflow)
+    if (!definition->may_fail || operation->commits_workflow)
         return false;
     if (operation->task > CODE_STEP)
         return call_may_fail(definition->tasks[operation->task], arguments);

@@ -258,3 +258,15 @@ enum pawl_error code_queue_read(struct decide *decide, struct run *run, enum que
     }
     return PAWL_OK;
 }
+
+enum pawl_error code_queue_peek(struct decide *decide, const struct run *run, enum queue_kind kind,
+                                struct code_queue *cursor, struct code_command *command_out)
+{
+    TRY(command_next(decide, run, kind, cursor, command_out));
+
+    const uint32_t id = command_out->operation.id;
+    if (is_queued_cancelled(cursor, id))
+        command_out->operation.id = 0;
+    queue_pass(cursor, id);
+    return PAWL_OK;
+}

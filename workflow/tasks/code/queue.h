@@ -36,5 +36,9 @@ struct code_queue code_queue_cursor(const struct run *run, enum queue_kind kind)
 MUST_USE enum pawl_error code_queue_read(struct decide *decide, struct run *run,
                                          enum queue_kind kind, struct code_queue *cursor,
                                          struct code_command *command_out);
+/* The same, but never changes the queue. The operation has the ID 0 if it is cancelled. */
+MUST_USE enum pawl_error code_queue_peek(struct decide *decide, const struct run *run,
+                                         enum queue_kind kind, struct code_queue *cursor,
+                                         struct code_command *command_out);
 
 #endif

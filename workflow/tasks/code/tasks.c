@@ -242,7 +242,7 @@ enum pawl_error code_read(struct compile *compile, struct bytes node, struct tas
     if (node_get(with, "defaults", &part))
         TRY(defaults_read(compile, part));
     if (node_get(with, "mayFail", &part))
-        TRY(node_want_bool(compile, part, "mayFail", &spec->may_fail));
+        TRY(node_want_bool(compile, part, "mayFail", &compile->definition->may_fail));
     TRY(type_make(compile, node, spec));
     TRY(all_fixed_read(compile, spec));
     if (node_get(with, "calls", &part))

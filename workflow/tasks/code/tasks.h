@@ -8,7 +8,6 @@
 struct code_spec {
     struct bytes type; /* of its turn steps and inline steps: NAME:VERSION */
     uint64_t clean_up_us;
-    bool may_fail;
 };
 
 static inline const struct code_spec *code_spec_of(const struct definition *definition)

@@ -21,6 +21,7 @@
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/admission.h"
 #include "workflow/tasks/code/code.h"
+#include "workflow/tasks/code/dropped_work.h"
 #include "workflow/tasks/code/inputs.h"
 #include "workflow/tasks/code/lanes.h"
 #include "workflow/tasks/code/omissions.h"
@@ -116,6 +117,12 @@ static bool is_next(const struct run *run, const struct turn *turn)
 
 /* ---- commands ---- */
 
+/* What the commands of a turn leave to be done when the turn is stored. */
+struct postponed {
+    struct queued_cancels cancels;
+    struct bytes unread;
+};
+
 static enum pawl_error attributes_change(struct decide *decide, struct run *run,
                                          struct bytes values)
 {
@@ -201,13 +208,14 @@ static enum pawl_error ending_ask(struct decide *decide, struct run *run, enum c
 }
 
 static enum pawl_error command_apply(struct decide *decide, struct run *run, struct bytes event,
-                                     size_t offset, struct queued_cancels *queued)
+                                     size_t offset, struct postponed *postponed)
 {
     const struct task *function = run->definition->tasks[CODE_FUNCTION];
     struct code_command command;
     TRY(code_command_read(decide, run, event, &command));
     if (run->reliving == NULL)
         TRY(code_command_permit(decide, run, &command));
+    postponed->unread = command.unread; /* only the last command can have it */
 
     switch (command.kind) {
     case COMMAND_STEP:
@@ -220,7 +228,7 @@ static enum pawl_error command_apply(struct decide *decide, struct run *run, str
     case COMMAND_STOP:
         return code_operation_add(decide, run, &command, offset);
     case COMMAND_CANCEL:
-        TRY(code_cancelled_list(decide, run, command.operation.id, queued));
+        TRY(code_cancelled_list(decide, run, command.operation.id, &postponed->cancels));
         return code_operation_cancel(decide, run, command.operation.id);
     case COMMAND_COMMIT:
         return wf_undos_commit(decide, run, run->tokens, function);
@@ -248,7 +256,7 @@ static enum pawl_error command_apply(struct decide *decide, struct run *run, str
 
 /* Appends the events to the turn's row, which starts at `begin` in decide->scratch. */
 static enum pawl_error events_apply(struct decide *decide, struct run *run, const struct turn *turn,
-                                    size_t begin, struct queued_cancels *queued)
+                                    size_t begin, struct postponed *postponed)
 {
     const struct code_row *code = run_code(&run->row);
     struct node_elements events = node_elements_of(turn->events);
@@ -274,7 +282,7 @@ static enum pawl_error events_apply(struct decide *decide, struct run *run, cons
         if (++command_count > TURN_COMMANDS_MAX)
             return code_turn_reject(decide, "a turn can have at most %d commands",
                                     TURN_COMMANDS_MAX);
-        TRY(command_apply(decide, run, event, offset, queued));
+        TRY(command_apply(decide, run, event, offset, postponed));
         pack_value(decide->scratch, event);
     }
     return PAWL_OK;
@@ -415,17 +423,18 @@ static enum pawl_error turn_apply(struct decide *decide, struct run *run, struct
     TRY(wf_journal(decide, run, &event));
 
     const size_t begin = decide->scratch->size;
-    struct queued_cancels queued = {.count = 0};
+    struct postponed postponed = {.cancels.count = 0};
     const struct counted map = counted_map(decide->scratch);
     head_pack(code, &turn, decide->scratch);
-    TRY(events_apply(decide, run, &turn, begin, &queued));
+    TRY(events_apply(decide, run, &turn, begin, &postponed));
     counted_close(map);
     TRY(wf_scratch_take(decide, begin, &row));
     run->row.stored_bytes += row.size;
     TRY(changes_put_new(&decide->changes, TABLE_TAKEN,
                         key_code_turn(decide->arena, run->id, code->turn_count), row));
 
-    TRY(code_queued_cancels_list(decide, run, &queued));
+    TRY(code_ending_check(decide, run, postponed.unread));
+    TRY(code_queued_cancels_list(decide, run, &postponed.cancels));
     return rest_apply(decide, run, &turn);
 }
 
@@ -445,7 +454,7 @@ enum pawl_error code_turn_accept(struct decide *decide, struct run *run, struct 
     const enum pawl_error error = turn_apply(decide, run, value);
     const bool is_stale =
         error == PAWL_OK ? code->turn_count == count_before : error == PAWL_E_STALE;
-    if (!must_succeed || !is_stale)
+    if (!must_succeed || !is_stale || decide->turn_doubt != NULL)
         return error;
     return code_turn_reject(decide,
                             "the worker keeps sending stale turns; turn %u must follow the last "

@@ -66,7 +66,7 @@ var (
 	// Worker takes a *pawl.Worker, and returns its functions and its pawl.WorkerOptions.
 	Worker func(worker any) (functions *Functions, options any)
 	// Execute runs the handler of a *pawl.Worker for a pawl.Step[json.RawMessage].
-	Execute func(ctx context.Context, worker, step any) (output []byte, isDetached bool, err error)
+	Execute func(ctx context.Context, worker, step any, isOperation bool) (output []byte, isDetached bool, err error)
 	// Serves reports whether a *pawl.Worker has a handler for a step type.
 	Serves func(worker any, stepType string) bool
 	// FollowContinuations makes a *pawl.Workflow address the continuations of its run.

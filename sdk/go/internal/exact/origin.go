@@ -3,8 +3,10 @@ package exact
 import (
 	"cmp"
 	"encoding"
+	"encoding/json"
 	"reflect"
 	"strconv"
+	"time"
 )
 
 // Origin has the types from which a JSON text was written, because the text does not show whether
@@ -143,6 +145,38 @@ func (o Origin) Field(name string) reflect.Type {
 		}
 	}
 	return nil
+}
+
+// Reads reports whether a struct decodes a member into a field, whose name can have another case.
+func (o Origin) Reads(name string) bool {
+	i, _ := layoutOf(o.kind).find([]byte(name))
+	return i >= 0
+}
+
+// FieldHasTypeOf reports whether a field is written as the same type of JSON value.
+func (o Origin) FieldHasTypeOf(name string, value any) bool {
+	kind, _ := indirect(o.Field(name))
+	_, isText := value.(string)
+	_, isNumber := value.(json.Number)
+	_, isArray := value.([]any)
+	_, isObject := value.(map[string]any)
+
+	switch {
+	case kind == reflect.TypeFor[time.Time]():
+		return isText
+	case layoutOf(kind).encodesItself || kind == reflect.TypeFor[json.Number]():
+		return isText || isNumber // as a decimal or an ID is
+	case isNumeric(kind):
+		return isNumber
+	case kind.Kind() == reflect.Bool:
+		return value == true
+	case kind.Kind() == reflect.String || kind == reflect.TypeFor[[]byte]():
+		return isText
+	case kind.Kind() == reflect.Struct || kind.Kind() == reflect.Map:
+		return isObject
+	default:
+		return isArray && hasElements(kind)
+	}
 }
 
 // Part returns the origin of a member, or of the item with a decimal index.

@@ -16,6 +16,8 @@ type Traits struct {
 	SeesSpelling bool
 	// Undecodable describes a part that encoding/json can write but not read, or is empty.
 	Undecodable string
+	// HasStruct means that a part has fields.
+	HasStruct bool
 
 	hasInterface bool
 }
@@ -35,6 +37,7 @@ func TraitsOf(kind reflect.Type) *Traits {
 	visit(kind, "the value", map[reflect.Type]bool{}, t.noteDecoding)
 	visit(kind, "the value", map[reflect.Type]bool{}, func(part reflect.Type, _ string) bool {
 		t.hasInterface = t.hasInterface || part.Kind() == reflect.Interface
+		t.HasStruct = t.HasStruct || part.Kind() == reflect.Struct
 		return true
 	})
 	knownTraits.Store(kind, t)

@@ -7,6 +7,7 @@ package function
 import (
 	"crypto/sha256"
 	"fmt"
+	"slices"
 )
 
 // These keep the data of the incident within 16 KiB.
@@ -94,12 +95,16 @@ func (entry changedOperation) withFields(changes []*change) changedOperation {
 
 // foundRename is a probable rename that an operator can accept.
 type foundRename struct {
+	rename
 	entry changedOperation
 	err   error
 }
 
 // entry must keep the formula of its digest, because open runs hold them.
 func (r rename) entry(subject string) changedOperation {
+	if r.isByType {
+		r.gained = nil
+	}
 	sum := sha256.Sum256(marshal([]any{subject, r.prefix, r.lost, r.gained}))
 	bare := changedOperation{Digest: fmt.Sprintf("%.8x", sum)}
 
@@ -130,7 +135,12 @@ func (j *journal) takeNewRenames() (taken []foundRename) {
 }
 
 // checkRenames notes the renames of a replay that are not accepted.
-func (j *journal) checkRenames() error {
+func (j *journal) checkRenames(of memo) error {
+	hasExtraMembers := of.Runtime != "" // Release 0.8.0 recorded neither.
+	j.execution.foundRenames = slices.DeleteFunc(j.execution.foundRenames, func(r foundRename) bool {
+		return r.isByType && (r.gained == nil || !hasExtraMembers)
+	})
+
 	for _, each := range j.takeNewRenames() {
 		if err := j.noteChange(each.entry, func() error { return each.err }); err != nil {
 			return err

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"pawl.example/pawl"
@@ -42,7 +43,7 @@ func (e *Execution) conclude(output any, err error) {
 	case e.IsCancelled && (err == nil || errors.Is(err, ErrCancelled) || mayFail(err)):
 	case err == nil:
 		e.forbidIgnoredContinuation()
-		last.Value = e.Encode("the output", output)
+		last.Value = e.EncodeWhole("the output", output)
 	case e.continuation != nil && isOnly(err, ErrContinued):
 		last = &Event{Command: "continue", Value: e.continuation.Value, Source: e.continuation.Source}
 	default:
@@ -172,20 +173,14 @@ func (e *Execution) accountForOutcomes(last *Event) {
 
 	if len(failed) > 0 && e.IsCancelled {
 		e.noteCleanUpError(fmt.Sprintf("%s: %v", failed[0].source, failed[0].Err))
-	} else if len(failed) > 0 {
-		last.Unread = failed[0].Name
-		e.warnOf(failed, "the function ends with an unread error of %s; call Get, Wait or Cancel")
+	} else if i := slices.IndexFunc(failed, func(f *Future) bool { return !f.IsHarmless }); i >= 0 {
+		last.Unread = failed[i].Name // The cluster stops the run.
 	}
 }
 
-// accountForWaits reports the open work and the unread signals at a return or a continuation.
+// accountForWaits reports the unread signals at a return or a continuation.
 func (e *Execution) accountForWaits(last *Event) {
-	var dropped, signals []*Future
-	for _, f := range inOrder(e.open) {
-		if f.isWork() {
-			dropped = append(dropped, f)
-		}
-	}
+	var signals []*Future
 	for _, message := range inOrder(e.unhandled) {
 		if !message.wait.receiver.IsUpdate && !e.IsCancelled {
 			signals = append(signals, message.wait)
@@ -199,7 +194,6 @@ func (e *Execution) accountForWaits(last *Event) {
 		e.forbidMissed(signals)
 	}
 
-	e.warnOf(dropped, "the end of the function drops %s; wait for each future, or cancel it")
 	e.warnOf(signals, "the function has received %s, but never read it")
 }
 

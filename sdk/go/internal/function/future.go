@@ -13,6 +13,7 @@ type Handling struct {
 	WaitForStopMs int64
 	PauseOnError  bool
 	IsReversible  bool // a compensation reverses its work
+	IsHarmless    bool // its error need not be read
 	SeesSpelling  bool // the type of its result does; see exact.Traits
 }
 

@@ -5,8 +5,12 @@ package function
 //
 //	recorded {"amount":4900}, now {"amount_cents":0}
 //
-// That alone counts only if the function has written both objects. A sender may always have had an
-// extra member, and an omitted field may always have been declared, so the names must then be similar.
+// That alone counts if the function has written both objects. A sender may always have had an extra
+// member, and an omitted field may always have been declared, so otherwise the two must also have
+// similar names or the same type.
+//
+// Many extra members have the type of some empty field. Each is therefore found when it arrives, even
+// without such a field, so that its turn can record that it was never read.
 
 import (
 	"bytes"
@@ -24,6 +28,7 @@ import (
 
 const (
 	similarBytesMin = 3
+	extraMembersMax = 256 // in one value; more are data, and would fill its turn
 
 	// Types with their own encoding write these for their zero values.
 	zeroDecimal = "0"
@@ -34,6 +39,7 @@ const (
 type rename struct {
 	prefix       string // the path of the object, such as "items[].", without an index or a key
 	lost, gained []string
+	isByType     bool // one member is lost, and gained has the fields of its type, if there are any
 }
 
 func (r rename) String() string {
@@ -46,6 +52,30 @@ func (r rename) String() string {
 type renameSearch struct {
 	isArgument bool
 	found      []rename
+	extras     map[string]int // the index in found, by the path of the lost member
+}
+
+func (s *renameSearch) result() []rename {
+	if len(s.extras) > extraMembersMax {
+		return slices.DeleteFunc(s.found, func(r rename) bool { return r.isByType })
+	}
+	return s.found
+}
+
+// addByType keeps one finding for a member, however many items of an array have it.
+func (s *renameSearch) addByType(prefix, old string, gained []string) {
+	if i, isKnown := s.extras[prefix+old]; isKnown {
+		if gained != nil {
+			s.found[i].gained = gained
+		}
+		return
+	}
+
+	if s.extras == nil {
+		s.extras = map[string]int{}
+	}
+	s.extras[prefix+old] = len(s.found)
+	s.found = append(s.found, rename{prefix, []string{old}, gained, true})
 }
 
 // renamesInArguments compares the arguments of a command with the recorded ones.
@@ -58,20 +88,21 @@ func renamesInArguments(now, recorded json.RawMessage, origin exact.Origin) []re
 
 	search := renameSearch{isArgument: true}
 	search.visit(one, other, origin, "")
-	return search.found
+	return search.result()
 }
 
 // renamesInReceived compares a value with the data from which it was decoded.
 func renamesInReceived(value any, recorded json.RawMessage) []rename {
 	origin := exact.OriginOfType(reflect.TypeOf(value))
-	if origin.IsUntyped() {
+	if origin.IsUntyped() || !exact.TraitsOf(reflect.TypeOf(value)).HasStruct {
 		return nil
 	}
 	other, _ := Decode[any](recorded)
 
 	var suspected, confirmed renameSearch
-	if suspected.visit(nil, other, origin, ""); suspected.found == nil {
-		return nil
+	suspected.visit(nil, other, origin, "")
+	if !slices.ContainsFunc(suspected.found, func(r rename) bool { return r.gained != nil }) {
+		return suspected.result()
 	}
 
 	// The new field can have the value after all, through UnmarshalJSON or a name in another case.
@@ -81,7 +112,7 @@ func renamesInReceived(value any, recorded json.RawMessage) []rename {
 	}
 	one, _ := Decode[any](text)
 	confirmed.visit(one, other, origin, "")
-	return confirmed.found
+	return confirmed.result()
 }
 
 func (s *renameSearch) visit(now, recorded any, origin exact.Origin, path string) {
@@ -126,12 +157,14 @@ func (s *renameSearch) visitStruct(now, recorded map[string]any, origin exact.Or
 		return
 	}
 
+	var empty []string
 	lost, gained := map[string]any{}, map[string]any{}
 	for _, name := range origin.FieldNames() {
 		if _, isRecorded := recorded[name]; isRecorded || !isEmpty(now[name]) {
 			continue
 		}
 
+		empty = append(empty, name)
 		_, isWritten := now[name]
 		for _, old := range removed {
 			if (s.isArgument && isWritten) || areSimilar(old, name) {
@@ -140,7 +173,21 @@ func (s *renameSearch) visitStruct(now, recorded map[string]any, origin exact.Or
 		}
 	}
 	if len(lost) > 0 {
-		s.found = append(s.found, rename{prefix, sortedNames(lost), sortedNames(gained)})
+		s.found = append(s.found, rename{prefix, sortedNames(lost), sortedNames(gained), false})
+	}
+
+	for _, old := range slices.Sorted(slices.Values(removed)) {
+		if _, isPaired := lost[old]; isPaired || origin.Reads(old) {
+			continue
+		}
+
+		var same []string
+		for _, name := range empty {
+			if origin.FieldHasTypeOf(name, recorded[old]) {
+				same = append(same, name)
+			}
+		}
+		s.addByType(prefix, old, same)
 	}
 }
 
@@ -204,6 +251,6 @@ func (e *Execution) noteRenames(found []rename, source, subject string) {
 			strings.Join(each.lost, ", "), strings.Join(each.gained, ", "))
 		err := defectAt(source, "%s in %s: %v, and accepting continues the run without that value; "+
 			"restore the field, and retry", title, subject, each)
-		e.foundRenames = append(e.foundRenames, foundRename{each.entry(subject), err})
+		e.foundRenames = append(e.foundRenames, foundRename{each, each.entry(subject), err})
 	}
 }

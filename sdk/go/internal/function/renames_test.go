@@ -13,6 +13,9 @@ import (
 func named(found []rename) string {
 	var texts []string
 	for _, each := range found {
+		if each.gained == nil {
+			continue
+		}
 		paths := func(names []string) string { return each.prefix + strings.Join(names, ", "+each.prefix) }
 		texts = append(texts, paths(each.lost)+" > "+paths(each.gained))
 	}
@@ -61,6 +64,8 @@ func TestOnlyAFieldThatHasLostItsValueIsRenamed(t *testing.T) {
 		{decodeAs[migrated], ""},
 		{decodeAs[*struct{ AmountCents *int }], "amount > AmountCents"},
 		{decodeAs[struct{ DueAt time.Time }], "due > DueAt"},
+		{decodeAs[struct{ Cents int }], "amount > Cents"},
+		{decodeAs[struct{ Amount, Rebate int }], ""},
 	} {
 		value, err := each.decode([]byte(recorded))
 		if got := named(renamesInReceived(value, []byte(recorded))); err != nil || got != each.want {

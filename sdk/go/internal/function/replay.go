@@ -44,7 +44,7 @@ func (j *journal) replay(turns []Turn) error {
 			if err := replay(event); err != nil {
 				return err
 			}
-			if err := j.checkRenames(); err != nil {
+			if err := j.checkRenames(turn.Memo); err != nil {
 				return err
 			}
 		}

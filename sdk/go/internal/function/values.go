@@ -32,9 +32,29 @@ func (e *Execution) Encode(subject string, value any) json.RawMessage {
 	return text
 }
 
+// EncodeWhole is Encode for a value that a function or a step reads, and that must lose no field.
+func EncodeWhole(value any) (json.RawMessage, error) {
+	text, err := Encode(value)
+	if err != nil {
+		return nil, err
+	}
+	return text, exact.CheckUnexported(value)
+}
+
+// EncodeWhole is the same, but opens an incident. A replay repeats what an earlier release has sent.
+func (e *Execution) EncodeWhole(subject string, value any) json.RawMessage {
+	text := e.Encode(subject, value)
+	if !e.isReplaying.Load() {
+		if err := exact.CheckUnexported(value); err != nil {
+			e.Abort("%s cannot be serialised: %v", subject, err)
+		}
+	}
+	return text
+}
+
 // WithArguments sets the arguments of a command, or opens an incident.
 func (e *Execution) WithArguments(command *Event, subject string, value any) *Event {
-	command.Arguments = e.Encode(subject, value)
+	command.Arguments = e.EncodeWhole(subject, value)
 	command.Origin = exact.OriginOf(value)
 	return command
 }

@@ -40,8 +40,8 @@ type response struct {
 
 type assignment struct {
 	pawl.StepInfo
-	Step, Rules int
-	Input       json.RawMessage
+	Step, Rules, Operation int
+	Input                  json.RawMessage
 
 	isRevoked bool
 }

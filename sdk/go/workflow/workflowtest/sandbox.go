@@ -153,7 +153,7 @@ func (box *Sandbox) check(err error) {
 
 func (box *Sandbox) encode(value any) json.RawMessage {
 	box.t.Helper()
-	text, err := function.Encode(value)
+	text, err := function.EncodeWhole(value)
 	box.check(err)
 	return text
 }

@@ -122,7 +122,7 @@ func (box *Sandbox) execute(step *assignment) {
 	go func() {
 		defer close(a.sleeps)
 		defer cancel()
-		switch output, isDetached, err := bridge.Execute(ctx, worker, given); {
+		switch output, isDetached, err := bridge.Execute(ctx, worker, given, step.Operation != 0); {
 		case err != nil:
 			a.report = failureReport(err)
 		case isDetached:

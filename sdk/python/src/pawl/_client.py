@@ -1,7 +1,6 @@
 """The synchronous client. scripts/generate writes it; do not edit."""
 
 import collections
-import contextlib
 import dataclasses
 import os
 import pathlib
@@ -38,7 +37,8 @@ from pawl._problems import problem
 from pawl._responses import Form, having
 from pawl._retries import TIMED_KEY_PREFIX, Pacer, Retries, is_transient, timed_key
 from pawl._typed import Definition, name_of, types_of
-from pawl._values import convert, encode, to_json
+from pawl._values import convert, encode
+from pawl._values.classes import to_checked_json
 lazy from pawl._function.declaration import Schedule
 
 _WAIT = 20
@@ -102,7 +102,7 @@ def _with_start(
     event: dict[str, Any], definition: str | Definition[Any, Any], version: str | None, input: Any,
     on_reuse: str | None, baggage: Mapping[str, str] | None,
 ) -> dict[str, Any]:
-    input = to_json(input, types_of(definition)[0])
+    input = to_checked_json(input, types_of(definition)[0], "the input")
     return _given(
         definition=name_of(definition), version=version, input=input, event=event,
         onReuse=on_reuse, baggage=write_baggage(baggage),
@@ -418,8 +418,7 @@ class Client:
         baggage: Mapping[str, str] | None = None,
     ) -> Any:
         if (input_type := types_of(definition)[0]) is not Any:
-            with contextlib.suppress(ValueError):  # `_request` reports it.
-                input = to_json(input, input_type)
+            input = to_checked_json(input, input_type, "the input")
 
         def send(version: str | None) -> Any:
             body = _given(
@@ -947,7 +946,7 @@ class ScheduleHandle:
             everyMs=None if every is None else milliseconds(every),
             catchUpMs=None if catch_up is None else milliseconds(catch_up),
         )
-        settings["input"] = to_json(schedule.input, self._input_type)
+        settings["input"] = to_checked_json(schedule.input, self._input_type, "the input")
         return self._send("PUT", "", idempotency_key, settings)
 
     def show(self) -> api.Schedule:

@@ -133,7 +133,6 @@ def test_a_value_arrives_as_it_was_returned(target, value):
 @pytest.mark.parametrize(("target", "value", "message"), [
     (Any, {"a": 1, "b": [DAY]}, r"value.b\[0\] is of type date, but arrives as str"),
     (Any, {1: "a"}, "a key of value is of type int, but arrives as str"),
-    (Paid, Declined("r"), "is of type Declined, but arrives as Paid"),
 ])
 def test_a_value_that_changes_is_reported(target, value, message):
     with pytest.warns(RuntimeWarning, match=message):

@@ -1,4 +1,5 @@
 """A replay names a field that a release has probably renamed."""
+import contextlib
 import json
 from dataclasses import dataclass, field, make_dataclass
 from decimal import Decimal
@@ -6,6 +7,7 @@ from decimal import Decimal
 import pydantic
 import pytest
 from test_function_fields import CASES, TYPES, Item, ItemDict, OrderDict
+from test_function_turns import Run
 
 import pawl
 from pawl._values import convert, to_json
@@ -21,8 +23,8 @@ OLD = {"amount": 4900}
 
 
 def named(written, recorded, value, target=object):
-    found = [" > ".join(", ".join(each.prefix + name for name in names) for names in each[1:])
-             for each in renames(written, recorded, Origin(value, target))]
+    found = [" > ".join(", ".join(each.prefix + name for name in names) for names in each[1:3])
+             for each in renames(written, recorded, Origin(value, target)) if each.gained]
     return "; ".join(found) or None
 
 
@@ -38,7 +40,7 @@ def test_the_shared_cases(case):
 def test_a_typed_dict_is_missing_its_new_field():
     recorded = {"main": {"count_total": 2}, "items": [], "byName": {}}
     assert named(None, recorded, recorded, OrderDict) == "main.count_total > main.count"
-    assert named(None, {"size": 2}, {"size": 2}, ItemDict) is None
+    assert named(None, {"size": [2]}, {"size": [2]}, ItemDict) is None
 
 
 @pytest.mark.parametrize("empty", [Decimal(0), Item(), (), frozenset()])
@@ -111,6 +113,7 @@ each_place = pytest.mark.parametrize(("place", "kind", "name"), [
     ("the result of load", After, "amount_cents"),
     ("the message paid", After, "amount_cents"),
     ("the arguments of reserve", Unrelated, "cents"),
+    ("the input", Unrelated, "cents"),
 ])
 
 
@@ -161,3 +164,36 @@ def test_a_senders_extra_member_pauses_no_run_of_unchanged_code(client, place, k
     with pawl.Worker(workflows=[function], cache_size=0):
         begin(client, function).update(ask, None)
     assert replay_open_runs(client, function) == 1
+
+
+def waiting_with(*members):
+    async def order(ctx, input):
+        await ctx.sleep(1)
+
+    order.__annotations__["input"] = make_dataclass("Order", [(name, int, 0) for name in members])
+    return order
+
+
+def test_a_member_that_was_never_read_is_not_lost():
+    run = Run(waiting_with("total"), {"total": 100, "discount": 30, "visits": 7})
+    with contextlib.closing(run.execution):
+        run.replay(waiting_with("total", "rebate"))
+        run.replay(waiting_with("total", "visits", "rebate"))
+        with pytest.raises(pawl.WorkflowCodeError, match="renamed total to sum in the input"):
+            run.replay(waiting_with("sum"))
+
+
+def test_a_turn_of_0_8_replays_although_it_has_recorded_no_extra_member():
+    function = waiting_with("total", "rebate")
+    run = Run(function, {"total": 100, "visits": 7})
+    with contextlib.closing(run.execution):
+        del run.turns[0]["memo"]
+        run.replay(function)
+
+
+def test_members_that_are_data_do_not_fill_the_turn():
+    function = waiting_with("total")
+    run = Run(function, {f"key{i}": 1 for i in range(1000)})
+    with contextlib.closing(run.execution):
+        assert "extraMembers" not in run.turn["memo"]
+        run.replay(function)

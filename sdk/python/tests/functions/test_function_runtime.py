@@ -9,8 +9,6 @@ from pawl._function.execution import Execution
 from pawl._function.replay import replay_turns
 from pawl._function.testing import runtime_warnings
 
-pytestmark = pytest.mark.filterwarnings("ignore:.*concurrently and without an input")
-
 START = {"input": "start", "at": 0, "value": None, "run": "r", "workflowId": "w", "startedBy": ""}
 
 

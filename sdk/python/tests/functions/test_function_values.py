@@ -1,5 +1,4 @@
 """A value reaches a function or a step as it was sent, or the user is told."""
-import asyncio
 import datetime
 import zoneinfo
 from dataclasses import dataclass
@@ -69,16 +68,6 @@ def test_each_attempt_gets_the_input_as_it_was_passed():
         return await counting, await ctx.step("mocked", int, input=7)
 
     assert result_of(flow, mocks={"mocked": str}) == [2, "7"]
-
-
-def test_the_sandbox_warns_only_of_concurrent_steps_without_an_input():
-    async def flow(ctx, width):
-        for _ in range(2):
-            await asyncio.gather(*(ctx.step("pay", int) for _ in range(width)))
-
-    result_of(flow, 1)
-    with pytest.warns(RuntimeWarning, match="the step pay of flow: .* input="):
-        result_of(flow, 2)
 
 
 @pytest.mark.parametrize("target", [

@@ -40,6 +40,7 @@ export function digestOf({ id }: Command, found: Difference[]): string {
 }
 
 export interface FoundRename {
+  rename: Rename;
   subject: string;
   fields: string[];
   digest: string;
@@ -47,8 +48,8 @@ export interface FoundRename {
 }
 
 /** Open runs hold these digests, so the formula must not change. */
-export function renameDigest(subject: string, { prefix, lost, gained }: Rename): string {
-  const text = canonical([subject, prefix, lost, gained]);
+export function renameDigest(subject: string, { prefix, lost, gained, isByType }: Rename): string {
+  const text = canonical([subject, prefix, lost, isByType ? [] : gained]);
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 

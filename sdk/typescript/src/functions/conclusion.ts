@@ -11,13 +11,10 @@ import {
 import type { Execution } from './execution.js';
 import type { Command, Input } from './protocol.js';
 import type { Scope } from './scope.js';
-import { listOf, sourcesOf } from './source.js';
+import { sourcesOf } from './source.js';
 import { recorded } from './unrecorded.js';
 import { checked } from './values.js';
 import { Future, ignore, isUnread } from './wait.js';
-
-/** The commands that do work. The others only wait. */
-const WORK = new Set(['step', 'child', 'signal', 'compensate']);
 
 type Ending =
   | { kind: 'return' | 'continue'; value: () => unknown; source?: string }
@@ -47,6 +44,8 @@ export class Conclusion {
   #uncompensated: WeakSet<Error> | undefined;
   /** The errors to which the cluster has applied `mayFail`. */
   #tolerated: WeakSet<Error> | undefined;
+  /** The errors of harmless steps, which need not be read. */
+  #harmless: WeakSet<Error> | undefined;
   /** Errors that nothing had handled when they occurred. */
   #overlooked: { error: unknown; isLost: () => boolean }[] = [];
   readonly #execution: Execution;
@@ -107,6 +106,10 @@ export class Conclusion {
     (this.#uncompensated ??= new WeakSet()).add(error);
     if (isUnread(promise)) this.#overlook(error, () => isUnread(promise));
     if (!mayFail) this.#noteCleanUpError(error);
+  }
+
+  noteHarmless(error: StepFailedError): void {
+    (this.#harmless ??= new WeakSet()).add(error);
   }
 
   /** An unwinding function that has no open operation cannot get further. */
@@ -261,7 +264,7 @@ export class Conclusion {
     );
   }
 
-  /** The end of the run interrupts the operations that are open, or never starts them. */
+  /** The cluster stops the run for any other work that is still open. */
   #checkOpenOperations(): void {
     const open = [...this.#execution.operations.values()];
     const unread = open.find(({ kind, wait }) => kind !== 'sleep' && isUnread(wait.promise));
@@ -269,18 +272,15 @@ export class Conclusion {
       const line = unread.source ?? this.#execution.workflow['~function'].source;
       throw new WorkflowCodeError(`${line}: ${unread.name} is not awaited; add await`);
     }
-
-    const dropped = open.filter(({ kind }) => WORK.has(kind));
-    if (dropped.length === 0) return;
-    this.#execution.warn(
-      `the end of the function drops ${listOf(dropped)}; await or cancel every branch`,
-    );
   }
 
-  /** Warns of each error that nothing has read, and names the first for the cluster to list. */
+  /** Names the first unread error that matters, for which the cluster stops the run. */
   #reportUnread(): string | undefined {
-    const errors = this.#overlooked.filter(({ isLost }) => isLost()).map(({ error }) => error);
+    const errors = this.#overlooked
+      .filter(({ error, isLost }) => isLost() && !this.#harmless?.has(error as Error))
+      .map(({ error }) => error);
     for (const error of new Set(errors)) {
+      if (error instanceof StepFailedError) continue; // The history shows it.
       const { message } = this.#execution.describe(error, 'await its promise before the end');
       this.#execution.warn(`the function ends with an unread error: ${message}`);
     }

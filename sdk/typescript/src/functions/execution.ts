@@ -64,6 +64,7 @@ export interface OperationOptions {
   pauseOnError?: boolean | undefined;
   /** Whether `ctx.compensate` reverses its work. */
   isReversible?: boolean;
+  isHarmless?: boolean | undefined;
   /** Whether one timeout covers all attempts, because the step has no retry policy. */
   hasTotalTimeout?: boolean;
 }
@@ -364,6 +365,7 @@ export class Execution {
       const { prefix, lost, gained } = rename;
       const title = `${this.workflow.name} has probably renamed ${lost.join(', ')} to ${gained.join(', ')}`;
       this.foundRenames.push({
+        rename,
         subject,
         fields: lost.map((name) => prefix + name),
         digest: renameDigest(subject, rename),
@@ -540,6 +542,7 @@ export class Execution {
         'its timeoutMs covers all attempts together; use attemptTimeoutMs to limit each attempt';
       this.warnOnce(`the timeout of ${name}`, advice);
     }
+    if (options.isHarmless) this.conclusion.noteHarmless(error);
     this.conclusion.noteError(error, wait.promise, mayFail);
     wait.reject(error);
     return error;

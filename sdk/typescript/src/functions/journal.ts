@@ -117,6 +117,8 @@ export class Journal {
   #changes: Changes | undefined;
   /** The digests of the renames that need no further report. */
   readonly #knownRenames = new Set<string>();
+  /** The turn that is being replayed lists all extra members. */
+  #hasExtraMembers = true;
 
   constructor(execution: Execution) {
     this.execution = execution;
@@ -170,6 +172,7 @@ export class Journal {
       }
 
       for (const digest of memo?.extraMembers ?? []) this.#knownRenames.add(digest);
+      this.#hasExtraMembers = memo?.runtime !== undefined; // Release 0.8.0 recorded neither.
       for (const event of events) {
         if (isInput(event)) await this.#replayInput(event, accepted);
         else this.#match(event, accepted);
@@ -340,6 +343,10 @@ export class Journal {
   #takeNewRenames(): FoundRename[] {
     const taken: FoundRename[] = [];
     for (const each of this.execution.foundRenames.splice(0)) {
+      const { isByType, gained } = each.rename;
+      const mayBeExtra = isByType && !(gained.length > 0 && this.#hasExtraMembers);
+      if (mayBeExtra && this.execution.isReplaying) continue;
+
       if (!this.#knownRenames.has(each.digest)) taken.push(each);
       this.#knownRenames.add(each.digest);
     }

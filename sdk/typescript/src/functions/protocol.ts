@@ -38,7 +38,7 @@ export interface Turn {
   more?: boolean;
   /** Only in the first turn. Default: 1. */
   rules?: number;
-  memo?: { extraMembers?: string[] };
+  memo?: { extraMembers?: string[]; runtime?: string };
 }
 
 export interface TurnPage {

@@ -6,21 +6,28 @@
  *
  *     recorded { amount: 4900 }, now { amountCents: 0 }
  *
- * That alone counts only if the function has written both objects. A sender may always have had an
- * extra member, and an omitted field may always have been declared, so the names must then be
- * similar.
+ * That alone counts if the function has written both objects. A sender may always have had an extra
+ * member, and an omitted field may always have been declared, so otherwise the two must also have
+ * similar names or the same type.
+ *
+ * Many extra members have the type of some empty field. Each is therefore found when it arrives,
+ * even without such a field, so that its turn can record that it was never read.
  */
 import { isRecord } from '../values.js';
 import { choicesOf, type Fields, jsonSchemaOf, memberOf } from './fields.js';
 import type { Json } from './protocol.js';
 
 const SIMILAR_CHARACTERS_MIN = 3;
+/** In one value. More are data, and would fill its turn. */
+const EXTRA_MEMBERS_MAX = 256;
 
 export interface Rename {
   /** The path of the object, such as `items[].`. It has no index or key, which are data. */
   prefix: string;
   lost: string[];
   gained: string[];
+  /** One member is lost, and `gained` has the fields of its type, if there are any. */
+  isByType?: boolean;
 }
 
 /** Whether the function has passed a value as an argument, or has read it from the recorded one. */
@@ -42,19 +49,43 @@ function areSimilar(...names: [string, string]): boolean {
   return short === long || (short.length >= SIMILAR_CHARACTERS_MIN && long.includes(short));
 }
 
-function pairsOf(now: Json, recorded: Json, declared: Set<string>, direction: Direction) {
-  const lost = Object.keys(recorded).filter((key) => !declared.has(key) && !isEmpty(recorded[key]));
-  const gained = [...declared].filter(
-    (key) => !Object.hasOwn(recorded, key) && isEmpty(memberOf(now, key)),
-  );
+function hasTypeOf(value: unknown, choices: Json[]): boolean {
+  const type = Array.isArray(value) ? 'array' : typeof value;
+  const declared = choices.flatMap((each) => each.type ?? (each.properties ? 'object' : []));
+  return declared.some((each) => (each === 'integer' ? 'number' : each) === type);
+}
 
-  const isReplaced = (old: string, key: string): boolean =>
-    direction === 'passed' && Object.hasOwn(now, key) && !Object.hasOwn(now, old);
-  return lost.flatMap((old) =>
-    gained
-      .filter((key) => isReplaced(old, key) || areSimilar(old, key))
-      .map((key) => ({ old, key })),
-  );
+/** `declared` has the schemas of each field. */
+function renamesInObject(
+  now: Json,
+  recorded: Json,
+  declared: Map<string, () => Json[]>,
+  direction: Direction,
+): Omit<Rename, 'prefix'>[] {
+  const lost = Object.keys(recorded).filter((key) => !declared.has(key) && !isEmpty(recorded[key]));
+  if (lost.length === 0) return [];
+  const gained = [...declared.keys()]
+    .filter((key) => !Object.hasOwn(recorded, key) && isEmpty(memberOf(now, key)))
+    .sort();
+
+  // A validator can keep a member that it does not declare, so only an argument shows the loss.
+  const isKept = (old: string): boolean => direction === 'passed' && Object.hasOwn(now, old);
+  const isPair = (old: string, key: string): boolean =>
+    (direction === 'passed' && Object.hasOwn(now, key) && !isKept(old)) || areSimilar(old, key);
+  const paired = lost.filter((old) => gained.some((key) => isPair(old, key))).sort();
+  const byName = {
+    lost: paired,
+    gained: gained.filter((key) => lost.some((old) => isPair(old, key))),
+  };
+
+  const byType = lost
+    .filter((old) => !paired.includes(old) && !isKept(old))
+    .map((old) => ({
+      lost: [old],
+      gained: gained.filter((key) => hasTypeOf(recorded[old], declared.get(key)?.() ?? [])),
+      isByType: true,
+    }));
+  return paired.length > 0 ? [byName, ...byType] : byType;
 }
 
 /** Without a schema, nothing declares a field, and there is no rename. */
@@ -65,7 +96,7 @@ export function renames(
   direction: Direction,
 ): Rename[] {
   const root = fields && jsonSchemaOf(fields);
-  const found: Rename[] = [];
+  const found = new Map<string, Rename>();
 
   function visit(now: unknown, recorded: unknown, schemas: unknown[], path: string): void {
     if (typeof recorded !== 'object' || !schemas.some(isRecord)) return;
@@ -80,11 +111,17 @@ export function renames(
     if (!isRecord(now) || !isRecord(recorded)) return;
 
     const prefix = path && `${path}.`;
-    const declared = new Set(choices.flatMap((each) => Object.keys(each.properties ?? {})));
-    const pairs = pairsOf(now, recorded, declared, direction);
-    if (pairs.length > 0) {
-      const lost = [...new Set(pairs.map(({ old }) => old))].sort();
-      found.push({ prefix, lost, gained: [...new Set(pairs.map(({ key }) => key))].sort() });
+    const schemasOf = (key: string) => choices.map((each) => memberOf(each.properties, key));
+    const declared = new Map(
+      choices
+        .flatMap((each) => Object.keys(each.properties ?? {}))
+        .map((key) => [key, () => choicesOf(schemasOf(key), root)]),
+    );
+    // The members of an object without fields are data.
+    for (const each of declared.size > 0
+      ? renamesInObject(now, recorded, declared, direction)
+      : []) {
+      found.set(JSON.stringify([prefix, each]), { prefix, ...each });
     }
 
     for (const key of Object.keys(recorded)) {
@@ -97,7 +134,11 @@ export function renames(
   }
 
   visit(value, recordedValue, [root], '');
-  return found;
+  const all = [...found.values()];
+  const extras = new Set(
+    all.filter((each) => each.isByType).map((each) => each.prefix + each.lost[0]),
+  );
+  return all.filter((each) => !each.isByType || extras.size <= EXTRA_MEMBERS_MAX);
 }
 
 export function describeRename({ prefix, lost, gained }: Rename): string {

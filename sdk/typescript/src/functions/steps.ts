@@ -129,6 +129,7 @@ export function handlingOf(options: InlineStepOptions): OperationOptions {
     hasTotalTimeout: timeoutMs !== undefined && !retry && !atMostOnce && !options.attemptTimeoutMs,
     fields: options.fields,
     isReversible: compensate !== undefined,
+    isHarmless: options.harmless,
     waitForStopMs: waitForStopMs === undefined ? undefined : milliseconds(waitForStopMs, 1),
     pauseOnError,
   };

@@ -112,6 +112,9 @@ class Run:
     def _control(self, action):
         self._ask('control', self.is_cancelled, workflowId='main', action=action)
 
+    def _accept(self):
+        self._ask('control', self.is_cancelled, workflowId='main', action='retry', accept=True)
+
     def _pass_point(self):
         if self.points == self._cancel_at:
             answer = self._ask('control', may_fail=True, workflowId='main', action='cancel')

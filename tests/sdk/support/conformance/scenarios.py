@@ -5,6 +5,7 @@ from conformance.harness import Outcome
 
 SECOND, MINUTE, HOUR = 1000, 60_000, 3_600_000
 CANCEL = [(MINUTE, 'control', 'cancel')]
+ACCEPT = [(HOUR, 'accept')]
 
 
 @dataclasses.dataclass
@@ -139,7 +140,7 @@ RULES = {
          op('commit')],
         Outcome(['a'], notes=[1], listed=['function'])),
     'dropped-step': Scenario(
-        [op('start', step('a'), name='x')], Outcome(listed=['work']), warns=True),
+        [op('start', step('a'), name='x')], Outcome(listed=['work']), ACCEPT),
     'late-work': Scenario(
         [op('start', sleep(MINUTE), hold('late'), name='x'), op('compensate'),
          op('await', name='x')],
@@ -162,8 +163,7 @@ RULES = {
     'inline-steps-with-inputs': Scenario(
         [op('all', step('pay #', inline=True), count=3)], Outcome(numbered('pay', 3))),
     'inline-steps-without-inputs': Scenario(
-        [op('all', step('pay #', inline=True, bare=True), count=2)], Outcome(numbered('pay', 2)),
-        warns=True),
+        [op('all', step('pay #', inline=True, bare=True), count=2)], Outcome(numbered('pay', 2))),
     'chosen-child-id': Scenario(
         [op('child', op('receive', type='go'), step('b'), id='kid', detach=True),
          op('try', op('child', step('never'), id='kid'), failed=[step('taken')]),

@@ -43,7 +43,7 @@ PROGRAMS = {
     'committed-loser': [op('start', step('a', compensate=True), name='x'), _RACE, op('commit')],
 }
 
-# The originals need a branch that outlives a compensation, or a step without recorded arguments.
+# The originals need a branch that outlives a compensation.
 # These are the nearest programs, and make no such mistake, so each has its own outcome.
 SCENARIOS = {
     'late-work': Scenario(
@@ -59,8 +59,6 @@ SCENARIOS = {
     'late-work-of-a-handler': Scenario(
         [sleep(2 * MINUTE), op('compensate'), op('take', hold('a'), type='go')],
         Outcome(['hold a'], replies=[1]), [(MINUTE, 'update', 'go', 1)]),
-    'inline-steps-without-inputs': dataclasses.replace(
-        SMALL['inline-steps-without-inputs'], warns=False),
     # The loser of a race is nothing but an unread future.
     'unread-branch': dataclasses.replace(
         SMALL['unread-branch'], outcome=Outcome(['hold a'], listed=['hold a'])),
@@ -85,6 +83,9 @@ def scenario_in(language, name, count=None):
         return SCENARIOS[name]
 
     scenario = (wide(count) if count else SMALL)[name]
+    if (language, name) == ('typescript', 'inline-steps-without-inputs'):
+        return dataclasses.replace(scenario, warns=True)  # It cannot see what a closure captures.
+
     program = (_wide_programs(count) if count else PROGRAMS).get(name)
     if language in peers.SEQUENTIAL and program:
         return dataclasses.replace(scenario, program=program)

@@ -13,7 +13,12 @@ import { isObject, parseJson, stringifyJson, tryParseJson, valueAt } from '../..
 import { BlocksContext } from '../../../process/context';
 import { startsBlock, titleOf, withLabels, withTitles } from '../../../process/names';
 import { Consequences } from '../../../repairs/Consequences';
-import { ApprovedChoice, DeadlineChoice, type Choices } from '../../../repairs/MigrationChoices';
+import {
+  ApprovedChoice,
+  DeadlineChoice,
+  InputChoice,
+  type Choices,
+} from '../../../repairs/MigrationChoices';
 import { RenamedTasks, type TaskMap } from '../../../repairs/RenamedTasks';
 import { useDenial } from '../../../shell/session';
 import { Checkbox, Field, Loading, Notice, Select, toast } from '../../../ui';
@@ -286,6 +291,9 @@ export default function ControlDialog({
   const needsChoice =
     dryRun?.error instanceof ApiError && dryRun.error.reason === 'migration-changes-approved';
   const asksApproved = 'keepApproved' in choices || needsChoice;
+  const asksInput =
+    'accept' in choices ||
+    (dryRun?.error instanceof ApiError && dryRun.error.reason === 'migration-changes-input');
 
   // The operator sees both values before choosing one.
   const ifChanged = useDryRun(
@@ -313,6 +321,7 @@ export default function ControlDialog({
         </Suspense>
       )}
       {asksApproved && <ApprovedChoice value={choices} onChange={choose} />}
+      {asksInput && <InputChoice value={choices} onChange={choose} />}
       {('renewDeadlines' in choices ||
         result?.consequences?.some(({ renewable }) => renewable)) && (
         <DeadlineChoice value={choices} onChange={choose} />

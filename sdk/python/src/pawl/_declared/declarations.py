@@ -16,6 +16,7 @@ from pawl._signature import needs_instance, signature_of
 from pawl._step import Step
 from pawl._typed import Definition, Invariant, StepType, name_of, types_of
 from pawl._values import to_json
+from pawl._values.classes import to_checked_json
 from pawl._values.conversion import unsupported
 
 
@@ -402,11 +403,17 @@ def event(type: str, data: Any = Any) -> DeclaredEvent[Any]:
     return DeclaredEvent("event", type, data, type=type)
 
 
-def signal_of(signal: str | DeclaredSignal[Any] | DeclaredUpdate[Any, Any], data: Any) -> Json:
+def signal_of(
+    signal: str | DeclaredSignal[Any] | DeclaredUpdate[Any, Any], data: Any, *,
+    checks_classes: bool = True,
+) -> Json:
     """Return the `type` and the `data` of a signal that is to be sent."""
     if isinstance(signal, str):
         return given(type=signal, data=data)
-    return given(type=signal._use["type"], data=to_json(data, signal._result_type))
+    type, target = signal._use["type"], signal._result_type
+    if checks_classes:
+        return given(type=type, data=to_checked_json(data, target, f"the data of {type}"))
+    return given(type=type, data=to_json(data, target))
 
 
 @dataclass(frozen=True)

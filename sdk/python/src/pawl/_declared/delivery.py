@@ -6,7 +6,8 @@ from typing import Any
 from warnings import showwarning
 
 from pawl._values import convert, to_json
-from pawl._values.comparison import changes
+from pawl._values.classes import check_classes
+from pawl._values.comparison import changes, is_restored
 from pawl._values.encoding import NotPlain, plain_copy
 from pawl._values.losses import SECRET_REMEDY, masked_secrets
 
@@ -44,7 +45,7 @@ def _warn_of_secret(value: Any, written: Any, subject: str, warnings: Warnings) 
 def delivered(value: Any, target: Any, subject: str, warnings: Warnings) -> Any:
     """Return a value as JSON for a receiver that declares `target`, and warn if it changes.
 
-    Raises ValueError if JSON cannot hold it, or if it would arrive as another class of a union.
+    Raises ValueError if JSON cannot hold it, or if it would arrive as another class.
     """
     if target is Any:
         try:
@@ -53,16 +54,16 @@ def delivered(value: Any, target: Any, subject: str, warnings: Warnings) -> Any:
             pass
 
     data = to_json(value, target)
+    check_classes(value, data, target)
+    if is_restored(target):
+        return data
+
     try:
         arrived = convert(data if target is Any else to_json(data), target, "value")
         found = list(changes(value, arrived, "value", is_exact=True))
     except Exception:
         return data  # The receiver reports a value that it cannot convert.
 
-    for change in found:
-        if change.is_swap(target):
-            raise ValueError(f"cannot be delivered: {change}; give each class of the union a field "
-                             "of its own Literal type")
     if found:
         _warn_of_secret(value, data, subject, warnings)  # A subject gets only its first warning.
         warnings.add(subject, f"{found[0]}; declare a type that restores it, or send JSON data")

@@ -35,7 +35,8 @@ def _shown(value: Any) -> str:
 
 def rename_digest(subject: str, rename: Rename) -> str:
     """Open runs hold these digests, so the formula must not change."""
-    text = json.dumps([subject, rename.prefix, rename.lost, rename.gained])
+    gained = () if rename.is_by_type else rename.gained
+    text = json.dumps([subject, rename.prefix, rename.lost, gained])
     return hashlib.sha256(text.encode()).hexdigest()[:16]
 
 

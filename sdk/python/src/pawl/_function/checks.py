@@ -2,18 +2,15 @@
 
 import asyncio
 import functools
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from typing import Any
 
 from pawl._declared.declarations import check_supported
-from pawl._declared.delivery import Warnings
 from pawl._declared.operations import Operation
 from pawl._function.inline import Inline
 from pawl._function.losers import Work
 from pawl._logs import log
 from pawl._values.losses import SECRET_REMEDY, certain_losses, masked_secrets
-
-_SHOWN_OPERATIONS_MAX = 10
 
 
 @functools.lru_cache(maxsize=4096)
@@ -45,21 +42,11 @@ def check_secrets(operation: Operation[Any]) -> None:
                          f"the secret {path}; {SECRET_REMEDY}")
 
 
-def _has_effect(operation: Operation[Any]) -> bool:
-    if operation.use:
-        return operation.use["kind"] in ("step", "inline", "child")
-    return operation.name == "signal"
-
-
 class Checks:
     """`check_served` receives each declared step that the function calls."""
 
-    def __init__(
-        self, function_name: str, warnings: Warnings, check_served: Callable[[Any], None]
-    ) -> None:
+    def __init__(self, check_served: Callable[[Any], None]) -> None:
         self.workflow_id = ""
-        self._function_name = function_name
-        self._warnings = warnings
         self._check_served = check_served
         self._has_warned_of_wait = False
         self._has_warned_of_clean_up = False
@@ -67,13 +54,6 @@ class Checks:
     def check_declaration(self, operation: Operation[Any]) -> None:
         _check_result(operation.declaration._result_type, operation.name)
         self._check_served(operation.declaration)
-
-    def warn_of_twins(self, operation: Operation[Any]) -> None:
-        self._warnings.add(
-            f"the step {operation.name} of {self._function_name}",
-            f"{operation.source} starts it concurrently and without an input, so a replay in "
-            "another order would run the wrong closures; pass what differs as input=",
-        )
 
     def warn_of_earlier_wait(self, earlier: Operation[Any]) -> None:
         if self._has_warned_of_wait:
@@ -107,12 +87,6 @@ class Checks:
         if is_limited and not use.keys() & {"retry", "retries", "atMostOnce", "attemptTimeoutMs"}:
             self.warn(f"has a timeout in {operation.name} ({operation.source}), whose timeout= "
                       "covers all attempts together; use attempt_timeout= to limit each attempt")
-
-    def warn_of_dropped(self, operations: Iterable[Operation[Any]]) -> None:
-        dropped = [f"{each.name} ({each.source})" for each in operations if _has_effect(each)]
-        if dropped:
-            shown = ", ".join(list(dict.fromkeys(dropped))[:_SHOWN_OPERATIONS_MAX])
-            self.warn(f"ends without waiting for {shown}; await or cancel each task")
 
     def warn_of_committed(self, work: Work) -> None:
         self.warn(f"keeps the effect of {work.name} ({work.source}, operation {work.id}), which "

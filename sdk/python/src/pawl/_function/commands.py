@@ -1,7 +1,7 @@
 """Turns operations into the commands of a turn, and compares commands with recorded ones."""
 
 import json
-from collections.abc import Container, Iterator
+from collections.abc import Container
 from dataclasses import dataclass
 from typing import Any
 
@@ -38,7 +38,7 @@ class Command:
         return [each for key in data
                 for each in differences(now.get(key), recorded.get(key), origin)]
 
-    def renames(self, recorded: Json) -> Iterator[Rename]:
+    def renames(self, recorded: Json) -> list[Rename]:
         origin = Origin(self.passed, self.target)
         return renames(self.members.get("arguments"), recorded.get("arguments"), origin)
 

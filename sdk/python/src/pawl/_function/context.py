@@ -196,8 +196,9 @@ class Context:
         self, workflow_id: str, signal: str | DeclaredSignal[Any], data: Any = None
     ) -> Operation[None]:
         """Send a signal to another workflow. Raises StepFailed if that is missing or finished."""
-        self._running("signal")
-        sent = Operation("signal", signal_of(signal, data) | {"workflowId": workflow_id}, _nothing)
+        is_live = not self._running("signal").is_replaying
+        members = signal_of(signal, data, checks_classes=is_live) | {"workflowId": workflow_id}
+        sent = Operation("signal", members, _nothing)
         # A replay compares only the data, by the fields of its type.
         sent.value, sent.target = data, getattr(signal, "_result_type", Any)
         return sent

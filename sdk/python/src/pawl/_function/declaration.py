@@ -14,7 +14,7 @@ from pawl._declared.guards import source_line
 from pawl._declared.operations import Duration, Json, given, milliseconds
 from pawl._function.context import Context
 from pawl._typed import Definition
-from pawl._values import to_json
+from pawl._values.classes import to_checked_json
 
 
 def _duration(duration: Duration | None) -> Json | None:
@@ -136,7 +136,7 @@ class Function[Input, Output](Definition[Input, Output]):
             settings["schedule"] = given(
                 timeZone=schedule.time_zone, overlap=schedule.overlap,
                 catchUp=_duration(schedule.catch_up),
-                input=to_json(schedule.input, self._input_type),
+                input=to_checked_json(schedule.input, self._input_type, "the schedule's input"),
             )
 
         if limit := self._run_limit:
@@ -168,8 +168,9 @@ def function(
 ) -> _Decorator:
     """Declare an `async def` function as a workflow.
 
-    `may_fail` makes it a job that needs no operator: a failed step fails the run, and an unknown
-    outcome is only a note. Steps with `compensate`, `at_most_once` or `commit` are excepted.
+    `may_fail` makes it a job that needs no operator: a failed step compensates and fails the run,
+    and an unknown outcome is only a note. Steps with `compensate`, `at_most_once` or `commit` are
+    excepted.
 
     The function also serves the runs of the older versions in `also`. The exceptions in `fail_on`
     fail the run, as StepError does; any other pauses it with an incident. `calls` lists the steps

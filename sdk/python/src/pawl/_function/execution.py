@@ -57,6 +57,7 @@ class Execution:
         self.fence = ""
         self._program = self._new_program()
         self._known_renames: set[str] = set()  # the digests that need no further report
+        self._has_extra_members = True  # The turn that is being replayed lists all of them.
         self._operations = self._program.operations
         self.unrecorded = self._program.loop.unrecorded
         self._recorded: Json = {}  # `signals` and `state`, as it has sent them
@@ -130,7 +131,9 @@ class Execution:
         if members is None:
             members = self._members() | ({"more": True} if self._operations.outbox else {})
         members["memo"] = given(defaults=self._program.defaults.take_unrecorded() or None,
-                                extraMembers=turn.extra_members or None, runtime=RUNTIME)
+                                extraMembers=turn.extra_members or None,
+                                twins=self._program.twins.take_unrecorded() or None,
+                                runtime=RUNTIME)
         if turn.number == 1:
             members["rules"] = RULES
         if "oversizedState" in members:
@@ -236,7 +239,9 @@ class Execution:
                 self._check_rules(turn.get("rules", 1))
                 self._program.has_accepted_input = not any(
                     event.get("command") == "fail" for event in turn["events"][1:2])
-            self._known_renames.update((turn.get("memo") or {}).get("extraMembers", ()))
+            memo = turn.get("memo") or {}
+            self._known_renames.update(memo.get("extraMembers", ()))
+            self._has_extra_members = "runtime" in memo  # Release 0.8.0 recorded neither.
             for index, event in enumerate(turn["events"]):
                 if "command" in event:
                     self._repeat_command(event, changes)
@@ -247,6 +252,7 @@ class Execution:
                     raise self._mismatch(*found)
             if not turn.get("more"):
                 self._check_sent()
+            self._program.twins.compare(memo.get("twins", {}))
             self._recorded = {}
         self._program.is_replaying = False
 
@@ -293,6 +299,8 @@ class Execution:
     ) -> None:
         """The same rename usually shows in many operations, and only the first is named."""
         for rename in found:
+            if rename.is_by_type and not (rename.gained and self._has_extra_members):
+                continue
             lost, gained = ", ".join(rename.lost), ", ".join(rename.gained)
             title = f"{self._name} has probably renamed {lost} to {gained}"
             if (digest := rename_digest(subject, rename)) not in self._known_renames:

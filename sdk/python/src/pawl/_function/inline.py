@@ -56,7 +56,7 @@ class Inline(Declaration):
         self.has_input = input is not NO_INPUT
         # The function can change its value before an attempt, and so can an earlier attempt.
         self._input = copy.deepcopy(input) if self.has_input else None
-        self._closure = closure
+        self.closure = closure
         self._use = (step("inline", **options)._use if options else {}) | {"kind": "inline"}
         self._result_type = annotated_result(closure) if returns is Any else hint(closure, returns)
 
@@ -64,7 +64,7 @@ class Inline(Declaration):
         """`wait` runs an awaitable. Only its result shows that a lambda is asynchronous."""
         def call(step: Step[Any]) -> Any:
             step.input = copy.deepcopy(self._input)
-            result = self._closure(step) if _takes_step(self._closure) else self._closure()
+            result = self.closure(step) if _takes_step(self.closure) else self.closure()
             return wait(result) if inspect.isawaitable(result) else result
 
         handler = Handler(call)

@@ -42,6 +42,7 @@ from pawl._function.loop import Loop
 from pawl._function.losers import Losers, Work
 from pawl._function.operations import Open, Operations
 from pawl._function.tasks import Task, count_wait, current_lineage, outlast_cancels
+from pawl._function.twins import Twins
 from pawl._problems import data_members
 from pawl._values import convert, to_json
 from pawl._values.defaults import Defaults
@@ -85,9 +86,10 @@ class Program:
         self, function: Function[Any, Any], version: str, warnings: Warnings,
         check_served: Callable[[Any], None],
     ) -> None:
-        self.checks = Checks(function.name, warnings, check_served)
+        self.checks = Checks(check_served)
         self.operations = Operations()
         self.defaults = Defaults()
+        self.twins = Twins()
         self.renames: list[Rename] = []  # in the values of the current input
         self.exposed: Callable[[], object] | None = None
         self.exposed_at = ""  # the source line
@@ -113,9 +115,9 @@ class Program:
         self._delivered_error: tuple[StepFailed, int] | None = None  # by the current input
         self._uncompensated: weakref.WeakSet[StepFailed] = weakref.WeakSet()
         self._tolerated: weakref.WeakSet[StepFailed] = weakref.WeakSet()  # by `may_fail`
+        self._harmless: weakref.WeakSet[StepFailed] = weakref.WeakSet()
         self._late_work = LateWork()
         self._losers = Losers()
-        self._open_without_input: collections.Counter[str] = collections.Counter()  # inline steps
 
         self._variables = contextvars.Context()
         self._variables.run(performer.set, self)
@@ -347,9 +349,6 @@ class Program:
     def _check_end(self, error: BaseException | None) -> None:
         if not error or isinstance(error, _Continuation):
             self._check_unread_errors()
-            self.checks.warn_of_dropped(
-                entry.operation for entry in self.operations.open.values() if entry.operation
-            )
         if self._is_cancelled:
             return
 
@@ -360,23 +359,26 @@ class Program:
                 self.checks.warn_of_committed(work)
 
     def _check_unread_errors(self) -> None:
-        """Warn, as asyncio does. After a cancel, the error may be that of a failed clean-up."""
+        """After a cancel, the error may be that of a failed clean-up."""
         for error in self.loop.unread_errors.values():
             described = defect(error, self._function._source, "; nothing has awaited the task "
                                "that raised this; await it before the end")
             if not self._is_cancelled or self._may_fail(error):
-                self.checks.warn(f"ends with an unread error: {described}")
+                if not isinstance(error, StepFailed):  # The history shows only those of steps.
+                    self.checks.warn(f"ends with an unread error: {described}")
             elif self._delivered_error and self._delivered_error[0] is error:
                 raise Uncaught(self._delivered_error[1])
             else:
                 raise described
 
     def _unread_members(self) -> Json:
-        """Name the first unread error, for the cluster to list."""
-        if not self.loop.unread_errors:
-            return {}
-        error = leaves(next(iter(self.loop.unread_errors.values())))[0]
-        return {"unread": error.step if isinstance(error, StepFailed) else "branch"}
+        """Name the first unread error that matters, for which the cluster stops the run."""
+        for error in (leaf for each in self.loop.unread_errors.values() for leaf in leaves(each)):
+            if not isinstance(error, StepFailed):
+                return {"unread": "branch"}
+            if error not in self._harmless:
+                return {"unread": error.step}
+        return {}
 
     def _send_end(self, error: BaseException | None) -> None:
         assert self._root
@@ -470,9 +472,7 @@ class Program:
         use, task = operation.use or {}, typing.cast(Task, asyncio.current_task())
         lacks_input = use.get("kind") == "inline" and not operation.declaration.has_input
         if lacks_input:
-            if self._open_without_input[operation.name] and not self.is_replaying:
-                self.checks.warn_of_twins(operation)
-            self._open_without_input[operation.name] += 1
+            self.twins.note_open(id, operation)
 
         task.has_open_operation = True
         try:
@@ -488,7 +488,7 @@ class Program:
             self.operations.cancel(id)
             task.has_open_operation = False
             if lacks_input:
-                self._open_without_input[operation.name] -= 1
+                self.twins.note_closed(id, operation)
 
     def _check_shielded(self, source: str) -> None:
         """Check a wait. Only one that follows a cancel is known to be part of a clean-up."""
@@ -527,6 +527,8 @@ class Program:
             self._uncompensated.add(error)
             if input.get("mayFail"):
                 self._tolerated.add(error)
+            if "harmless" in (operation.use or {}):
+                self._harmless.add(error)
             future.set_exception(error)
         else:
             future.set_result(self._read(operation, input.get("value")))

@@ -35,6 +35,7 @@ from pawl._responses import error_class
 from pawl._step import Step
 from pawl._typed import Definition, name_of, types_of
 from pawl._values import convert, encode, to_json
+from pawl._values.classes import to_checked_json
 
 _STEPS_MAX = 100_000  # for one call, after which the run counts as endless
 _ALWAYS_REPLAYED_OPERATIONS = 100
@@ -137,7 +138,7 @@ class Sandbox:
         id = id or f"test-{self._count}"
         input_type, output_type = types_of(workflow)
         self._do("start", definition=name_of(workflow), workflowId=id,
-                 input=to_json(input, input_type),
+                 input=to_checked_json(input, input_type, "the input"),
                  **given(version=version or getattr(workflow, "version", None),
                          baggage=write_baggage(baggage)))
         return SandboxWorkflow(self, id, output_type)

@@ -25,6 +25,8 @@ class FunctionRenameTest {
 
   record Unrelated(int cents) {}
 
+  record Note(String text) {}
+
   private static final Before SALE = new Before(4900);
   private static final StepType<Object, Before> LOAD = new StepType<>("load") {};
   private static final SignalType<Before> PAID = new SignalType<>("paid") {};
@@ -97,6 +99,30 @@ class FunctionRenameTest {
       run.update(ADD, 0);
     }
     assertEquals(1, Replay.openRuns(namespace.connection(), next));
+  }
+
+  private static WorkflowFunction<Unrelated, Void> unrelated() {
+    return new WorkflowFunction<>(
+        "order", "1.0.0", (ctx, input) -> order(ctx, LOAD, PAID, SALE)) {};
+  }
+
+  @Test
+  void aRenameToAnUnrelatedNameIsFoundByItsType(TestNamespace namespace) {
+    begin(namespace, before());
+    var replayed =
+        assertThrows(
+            WorkflowCodeException.class,
+            () -> Replay.openRuns(namespace.connection(), unrelated()));
+    assertContains(replayed, "renamed amount to cents in the input");
+  }
+
+  @Test
+  void aMemberThatWasNeverReadIsNotLost(TestNamespace namespace) {
+    begin(
+        namespace,
+        new WorkflowFunction<Note, Void>(
+            "order", "1.0.0", (ctx, input) -> order(ctx, LOAD, PAID, SALE)) {});
+    assertEquals(1, Replay.openRuns(namespace.connection(), unrelated()));
   }
 
   @Test

@@ -122,7 +122,7 @@ class FunctionWarningTest {
   }
 
   @Test
-  void theDroppedStepsOfALineAreLoggedOnceForEachRun(Sandbox box) {
+  void droppedStepsStopTheRunInsteadOfAWarning(Sandbox box) {
     var main =
         function((ctx, input) -> {
           Stream.of(1, 2, 3).forEach(item -> ctx.start(ECHO, item));
@@ -130,8 +130,9 @@ class FunctionWarningTest {
         });
     box.register(main).handle(ECHO, (input, step) -> input);
 
-    IDS.forEach(id -> box.start(main, 0, id).result());
-    assertEachRunWarns(1, "may not happen");
+    var stopped = assertThrows(PawlException.class, () -> box.start(main, 0).result());
+    assertTrue(stopped.getMessage().contains("without the outcome"), stopped::getMessage);
+    assertEquals(List.of(), lines);
   }
 
   private long count(String text) {

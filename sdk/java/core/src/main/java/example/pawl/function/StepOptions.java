@@ -144,6 +144,7 @@ public final class StepOptions {
     return new Operation.Policy(
         true,
         members.has("compensate"),
+        members.has("harmless"),
         members.has("pauseOnError"),
         members.path("stopMs").asLong());
   }

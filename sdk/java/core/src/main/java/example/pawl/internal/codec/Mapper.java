@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -45,6 +46,21 @@ import tools.jackson.databind.util.NameTransformer;
 public record Mapper(JsonMapper mapper) {
   /** A member of a JSON object, with the field or the getter that supplies it. */
   record Property(String name, @Nullable Member accessor, @Nullable JsonUnwrapped unwrapped) {
+    /** Returns the declared class, or that within an Optional. Object stands for an unknown one. */
+    Class<?> type() {
+      Type type =
+          switch (accessor) {
+            case Field field -> field.getGenericType();
+            case Method getter -> getter.getGenericReturnType();
+            case null, default -> Object.class;
+          };
+      while (type instanceof ParameterizedType generic) {
+        boolean isOptional = generic.getRawType() == Optional.class;
+        type = isOptional ? generic.getActualTypeArguments()[0] : generic.getRawType();
+      }
+      return type instanceof Class<?> known ? known : Object.class;
+    }
+
     /** Returns null if the value is not available. */
     @Nullable Object valueIn(Object bean) {
       try {

@@ -3,6 +3,7 @@ package example.pawl.internal.codec;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import example.pawl.JsonCodec;
 import java.lang.reflect.Field;
+import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,12 +29,15 @@ public final class Members {
   }
 
   private final Map<String, Supplier<@Nullable Object>> values = new HashMap<>();
+  private final Map<String, Mapper.Property> properties = new HashMap<>();
+  private final JsonCodec codec;
   private final @Nullable Object source;
   private Kind kind = Kind.UNTYPED;
   private boolean keepsExtras;
   private boolean isWrapper;
 
   public Members(JsonCodec codec, @Nullable Object source, JsonNode json) {
+    this.codec = codec;
     this.source = source;
     if (source instanceof Map<?, ?> map) {
       map.forEach((key, value) ->
@@ -67,6 +71,7 @@ public final class Members {
         addProperties(codec, inner, prefix + unwrapped.prefix(), unwrapped.suffix() + suffix);
       } else {
         values.put(prefix + property.name() + suffix, () -> property.valueIn(owner));
+        properties.put(prefix + property.name() + suffix, property);
       }
     }
   }
@@ -103,6 +108,25 @@ public final class Members {
   /** Returns whether the class may have lost a field of this name, even if it keeps extras. */
   public boolean excludes(String name) {
     return kind != Kind.UNTYPED && !declares(name);
+  }
+
+  /** Returns whether a listed property is written as the same type of JSON value. */
+  public boolean hasTypeOf(String name, JsonNode value) {
+    Class<?> type = properties.containsKey(name) ? properties.get(name).type() : Object.class;
+    if (type == Object.class || JsonNode.class.isAssignableFrom(type)) {
+      return false;
+    } else if (type == boolean.class || type == Boolean.class) {
+      return value.isBoolean();
+    } else if (type.isPrimitive() && type != char.class || Number.class.isAssignableFrom(type)) {
+      return value.isNumber() || type == BigDecimal.class && value.isString();
+    } else if (type.isArray() && type != byte[].class || Collection.class.isAssignableFrom(type)) {
+      return value.isArray();
+    }
+
+    boolean isBean =
+        MappedCodec.unwrap(codec) instanceof MappedCodec mapped
+            && mapped.describe(type).isPresent();
+    return isBean || Map.class.isAssignableFrom(type) ? value.isObject() : value.isString();
   }
 
   /** Returns the value behind a member, or null. In {"card": {...}}, a type ID wraps the source. */

@@ -94,9 +94,11 @@ final class Ending {
     }
   }
 
+  /** The cluster stops the run for such an error, and for any work that is still open. */
   private ObjectNode withUnreadError(String kind) {
     ObjectNode command = Values.command(kind);
     program.operations().unreadErrors.stream()
+        .filter(failed -> !failed.policy.isHarmless())
         .findFirst()
         .ifPresent(failed -> command.put("unread", failed.name));
     return command;
@@ -145,28 +147,17 @@ final class Ending {
   private void checkOperations(boolean continues) {
     Operations operations = program.operations();
     for (Operations.Started failed : operations.unreadErrors) {
-      String text =
-          "the function ends with an unread error; call get or cancel on its future: "
-              + failed.error().getMessage();
       if (program.waits().isCancelled() && !failed.mayFail) { // The clean-up has failed.
+        String text =
+            "the function ends with an unread error; call get or cancel on its future: "
+                + failed.error().getMessage();
         throw program.abort(
             program.isDelivering(failed.id)
                 ? new Program.Uncaught(failed.id)
                 : Defects.at(failed.source, text));
       }
-      program.warnOnce("error", failed.source, text);
     }
 
-    for (Operations.Started open : operations.open()) {
-      if (open.policy.isWork()) {
-        program.warnOnce(
-            "dropped",
-            open.source,
-            "the function ends while "
-                + open.name
-                + " is open, so it may not happen; call get or cancel on its future");
-      }
-    }
     if (!continues) {
       return; // A return names its losers, for the cluster to list.
     }

@@ -282,6 +282,7 @@ public final class Execution implements AutoCloseable {
       }
 
       turn.at(EXTRA_MEMBERS).forEach(digest -> knownRenames.add(digest.asString()));
+      boolean hasExtraMembers = turn.path("memo").has("runtime"); // Release 0.8.0 recorded neither.
       JsonNode events = turn.path("events");
       for (int i = 0; i < events.size(); i++) {
         ObjectNode event = (ObjectNode) events.get(i);
@@ -290,6 +291,7 @@ public final class Execution implements AutoCloseable {
         } else {
           repeatInput(marked(event, events.path(i + 1)), patience);
         }
+        program.foundRenames.removeIf(each -> each.rename().mayBeExtra(hasExtraMembers));
         takeNewRenames().forEach(changed::note);
       }
       if (!turn.path("more").asBoolean()) {

@@ -16,10 +16,15 @@ public abstract class Operation {
   }
 
   /** Work has an effect outside the run. With {@code stopMs}, a cancel waits for the handler. */
-  public record Policy(boolean isWork, boolean isCompensable, boolean pausesOnError, long stopMs) {
-    public static final Policy WAIT = new Policy(false, false, false, 0);
-    public static final Policy WORK = new Policy(true, false, false, 0);
-    public static final Policy CHILD = new Policy(true, true, false, 0);
+  public record Policy(
+      boolean isWork,
+      boolean isCompensable,
+      boolean isHarmless,
+      boolean pausesOnError,
+      long stopMs) {
+    public static final Policy WAIT = new Policy(false, false, false, false, 0);
+    public static final Policy WORK = new Policy(true, false, false, false, 0);
+    public static final Policy CHILD = new Policy(true, true, false, false, 0);
   }
 
   enum State {

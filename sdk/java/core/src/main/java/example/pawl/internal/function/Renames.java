@@ -2,8 +2,8 @@ package example.pawl.internal.function;
 
 import example.pawl.JsonCodec;
 import example.pawl.internal.codec.Members;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,16 +22,32 @@ import tools.jackson.databind.node.MissingNode;
  * the removed field had a value, and the added one is empty, as when {"amount": 4900} has become
  * {"amountCents": 0}.
  *
- * <p>That alone counts only if the function has written both objects. A sender may always have had
- * an extra member, and an omitted field may always have been declared, so the names must then be
- * similar.
+ * <p>That alone counts if the function has written both objects. A sender may always have had an
+ * extra member, and an omitted field may always have been declared, so otherwise the two must also
+ * have similar names or the same type.
+ *
+ * <p>Many extra members have the type of some empty field. Each is therefore found when it arrives,
+ * even without such a field, so that its turn can record that it was never read.
  */
 final class Renames {
   private static final int SIMILAR_CHARACTERS_MIN = 3;
   private static final Pattern PUNCTUATION = Pattern.compile("[^\\p{L}\\p{N}]");
 
-  /** The prefix is the path of the object, such as "items[].", without an index or a key. */
-  record Rename(String prefix, Set<String> lost, Set<String> gained) {
+  /** In one value. More are data, and would fill its turn. */
+  private static final int EXTRA_MEMBERS_MAX = 256;
+
+  /**
+   * A lost member, or several.
+   *
+   * @param prefix The path of the object, such as "items[].", without an index or a key.
+   * @param isByType One member is lost, and the gained fields have its type, if there are any.
+   */
+  record Rename(String prefix, Set<String> lost, Set<String> gained, boolean isByType) {
+    /** Returns whether a replay must take the lost member for a sender's extra one. */
+    boolean mayBeExtra(boolean turnHasExtraMembers) {
+      return isByType && (gained.isEmpty() || !turnHasExtraMembers);
+    }
+
     String describe() {
       return "the history has a value in %s, but the type now has the empty %s"
           .formatted(paths(lost), paths(gained));
@@ -46,13 +62,13 @@ final class Renames {
   record Found(String subject, Rename rename, String description) {
     /** Open runs depend on this formula. */
     String digest() {
-      return ChangedArguments.digestOf(
-          List.of(subject, rename.prefix(), rename.lost(), rename.gained()));
+      Set<String> gained = rename.isByType() ? Set.of() : rename.gained();
+      return ChangedArguments.digestOf(List.of(subject, rename.prefix(), rename.lost(), gained));
     }
   }
 
   private final JsonCodec codec;
-  private final List<Rename> found = new ArrayList<>();
+  private final Set<Rename> found = new LinkedHashSet<>();
 
   private Renames(JsonCodec codec) {
     this.codec = codec;
@@ -63,7 +79,16 @@ final class Renames {
       JsonCodec codec, JsonNode written, JsonNode recorded, @Nullable Object source) {
     Renames search = new Renames(codec);
     search.visit("", written, recorded, Members.contentOf(source));
-    return search.found;
+
+    long extras =
+        search.found.stream()
+            .filter(Rename::isByType)
+            .map(each -> each.prefix() + each.lost())
+            .distinct()
+            .count();
+    return search.found.stream()
+        .filter(each -> !each.isByType() || extras <= EXTRA_MEMBERS_MAX)
+        .toList();
   }
 
   /** Compares a value with the data from which it was read. */
@@ -141,7 +166,7 @@ final class Renames {
     written.propertyNames().forEach(added::add);
     added.removeIf(name -> recorded.has(name) || !members.declares(name));
 
-    Rename rename = new Rename(prefix, new TreeSet<>(), new TreeSet<>());
+    Rename rename = new Rename(prefix, new TreeSet<>(), new TreeSet<>(), false);
     for (String old : removed) {
       for (String name : added) {
         boolean isLoss =
@@ -155,6 +180,15 @@ final class Renames {
     }
     if (!rename.lost().isEmpty()) {
       found.add(rename);
+    }
+
+    for (String old : removed) {
+      if (members.kind() == Members.Kind.DECLARED && !rename.lost().contains(old)) {
+        Set<String> same = new TreeSet<>(added);
+        same.removeIf(
+            name -> !isUnset(members.get(name)) || !members.hasTypeOf(name, recorded.get(old)));
+        found.add(new Rename(prefix, Set.of(old), same, true));
+      }
     }
   }
 

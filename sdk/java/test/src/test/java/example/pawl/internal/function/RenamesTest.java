@@ -30,6 +30,7 @@ class RenamesTest {
 
   private static String named(List<Renames.Rename> found) {
     return found.stream()
+        .filter(each -> !each.gained().isEmpty())
         .map(each -> paths(each, each.lost()) + " > " + paths(each, each.gained()))
         .collect(Collectors.joining("; "));
   }
