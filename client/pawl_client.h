@@ -238,7 +238,12 @@ enum pawl_on_conflict {
     PAWL_CONFLICT_TERMINATE,
     PAWL_CONFLICT_QUEUE /* the new run waits until the earlier runs of the id have finished */
 };
-enum pawl_on_reuse { PAWL_REUSE_ALLOW, PAWL_REUSE_ALLOW_IF_FAILED, PAWL_REUSE_REJECT };
+enum pawl_on_reuse {
+    PAWL_REUSE_UNSTATED, /* an error, except for a signal, or a start that queues or terminates */
+    PAWL_REUSE_ALLOW_IF_FAILED,
+    PAWL_REUSE_REJECT,
+    PAWL_REUSE_ALLOW
+};
 
 struct pawl_start {
     size_t size;
@@ -261,15 +266,16 @@ struct pawl_start {
     const char *baggage;
 };
 
-/* Starts a workflow. Returns PAWL_E_NOT_FOUND for an unknown definition, PAWL_E_INVALID if the
- * workflow id starts or ends with white space, and PAWL_E_EXISTS or PAWL_E_CONFLICT if
- * `on_conflict` or `on_reuse` rejects the start.
+/* Starts a workflow. Returns PAWL_E_NOT_FOUND for an unknown definition, and PAWL_E_EXISTS or
+ * PAWL_E_CONFLICT if `on_conflict` or `on_reuse` rejects the start. Returns PAWL_E_INVALID if the
+ * input does not fit the definition, if the workflow id starts or ends with white space, or if it
+ * has a finished run and `on_reuse` is unstated.
  *
  * Answer: run, workflowId, and existing, which is true if no new run was started. A run that
  * waits for its workflow id also has queued; select it by its run to wait for its result. If a
  * failed run had the workflow id, replacedRun names it, as it does for a signal with start. If
- * the run failed immediately, for example on its input schema, the call succeeds, and the answer
- * also has status ("faulted") and error (the problem, unless it exceeds 8 KiB). */
+ * the run failed immediately, for example at a `raise`, the call succeeds, and the answer also has
+ * status ("faulted") and error (the problem, unless it exceeds 8 KiB). */
 enum pawl_error pawl_start(struct pawl *pawl, const struct pawl_start *start,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 PAWL_MUST_USE enum pawl_error pawl_start_async(struct pawl *pawl, const struct pawl_start *start,

@@ -22,12 +22,29 @@ static enum pawl_error input_read(const struct pawl_start *start, struct buffer 
                             : PAWL_OK;
 }
 
+/* On the wire, 0 allows the reuse. */
+static enum pawl_error reuse_encode(enum pawl_on_reuse on_reuse, uint8_t *policy_out,
+                                    struct pawl_diag *diag)
+{
+    static const uint8_t policies[] = {[PAWL_REUSE_UNSTATED] = ON_REUSE_ALLOW,
+                                       [PAWL_REUSE_ALLOW_IF_FAILED] = ON_REUSE_ALLOW_IF_FAILED,
+                                       [PAWL_REUSE_REJECT] = ON_REUSE_REJECT,
+                                       [PAWL_REUSE_ALLOW] = ON_REUSE_ALLOW};
+    if ((unsigned)on_reuse >= sizeof policies)
+        return diag_fail(diag, PAWL_E_INVALID, "unknown reuse policy");
+
+    *policy_out = policies[on_reuse];
+    return PAWL_OK;
+}
+
 static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *given, struct way way,
                                 struct pawl_diag *diag)
 {
     struct buffer input = {0}, attributes = {0};
     struct pawl_start start = {.size = sizeof start};
+    uint8_t on_reuse = ON_REUSE_ALLOW;
     TRY(options_take(&start, sizeof start, given, diag));
+    TRY(reuse_encode(start.on_reuse, &on_reuse, diag));
     TRY(text_given_check(start.definition, "the definition name", diag));
     TRY(text_given_check(start.version, "the version", diag));
     TRY(text_given_check(start.workflow_id, "the workflow id", diag));
@@ -45,7 +62,8 @@ static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *give
             .workflow_id = bytes_string(start.workflow_id),
             .input = buffer_bytes(&input),
             .on_conflict = (uint8_t)start.on_conflict,
-            .on_reuse = (uint8_t)start.on_reuse,
+            .on_reuse = on_reuse,
+            .is_reuse_unstated = start.on_reuse == PAWL_REUSE_UNSTATED,
             .priority = (uint8_t)start.priority,
             .attributes = buffer_bytes(&attributes),
             .traceparent = traceparent_valid(bytes_string(start.traceparent)),
@@ -397,16 +415,14 @@ static enum pawl_error publish_ask(struct pawl *pawl, const struct pawl_publish 
         .definition = bytes_string(publish->definition),
         .version = bytes_string(publish->version),
         .input = input,
-        .on_reuse = (uint8_t)publish->on_reuse,
         .baggage = bytes_string(publish->baggage),
     };
-    if ((unsigned)publish->on_reuse > PAWL_REUSE_REJECT)
-        return diag_fail(diag, PAWL_E_INVALID, "unknown reuse policy");
+    TRY(reuse_encode(publish->on_reuse, &message.on_reuse, diag));
     if (publish->run != NULL && !id128_parse(bytes_string(publish->run), &message.run))
         return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
                          publish->run);
     const bool has_options = publish->reply || publish->definition != NULL;
-    const struct question question = {.kind = publish->on_reuse != PAWL_REUSE_ALLOW
+    const struct question question = {.kind = message.on_reuse != ON_REUSE_ALLOW
                                                   ? REQUEST_SIGNAL_REUSE
                                               : has_options            ? REQUEST_SIGNAL
                                               : publish->visit != NULL ? REQUEST_PUBLISH_AT

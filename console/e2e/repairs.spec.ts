@@ -147,7 +147,7 @@ test('a start is queued from the form, and links to the run ahead', async ({ pag
   await page.goto('/n/repairs/definitions');
   await button(page, 'Start turns').click();
   await page.getByLabel('Workflow ID').fill('turns');
-  await page.getByLabel('If a run with this ID is open').selectOption('queue');
+  await page.getByLabel('If a run has this ID').selectOption('queue');
   await submit(page, 'Start');
   await expect(why(page)).toContainText('queued behind run');
   await button(page, 'Actions').click();

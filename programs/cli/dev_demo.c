@@ -151,7 +151,7 @@ static const struct customer *random_customer(void)
     return &customers[randombytes_uniform(sizeof customers / sizeof customers[0])];
 }
 
-/* Ignores errors: the id may be open, or the user may be killing nodes. */
+/* The IDs recur. Ignores errors: the id may be open, or the user may be killing nodes. */
 static void workflow_start(struct pawl *pawl, const char *definition, uint32_t number,
                            const char *input, const char *attributes)
 {
@@ -160,6 +160,7 @@ static void workflow_start(struct pawl *pawl, const char *definition, uint32_t n
     const struct pawl_start start = {.size = sizeof start,
                                      .definition = definition,
                                      .workflow_id = id,
+                                     .on_reuse = PAWL_REUSE_ALLOW,
                                      .input_json = input,
                                      .attributes_json = attributes};
     (void)pawl_start(pawl, &start, NULL, NULL);

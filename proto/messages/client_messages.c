@@ -198,6 +198,8 @@ static const struct field start_fields[] = {
           .meaning = "W3C trace context of the caller"),
     FIELD(struct msg_start, baggage, 11, FIELD_STRING, .max = BAGGAGE_BYTES_MAX,
           .meaning = "W3C baggage of the caller"),
+    FIELD(struct msg_start, is_reuse_unstated, 12, FIELD_BOOL,
+          .meaning = "the caller has chosen no on_reuse, which is 0; a finished id is an error"),
 };
 SCHEMA_LOOPS(start)
 const struct schema schema_start = SCHEMA_LOOPED("start", struct msg_start, start);

@@ -181,6 +181,7 @@ struct msg_start {
     struct bytes workflow_id; /* empty: the request id as text */
     struct bytes input;       /* value; empty: null */
     uint8_t on_conflict, on_reuse;
+    bool is_reuse_unstated; /* an older node skips this, but would reject a new `on_reuse` */
     uint8_t priority;
     struct bytes
         attributes; /* value: what the run is found by, beside its definition's; or empty */

@@ -42,6 +42,12 @@ static inline bool doubt_is_about_commit(enum doubt_check check)
     return check == DOUBT_PRECEDES_COMMIT || check == DOUBT_PASSED_COMMIT;
 }
 
+/* Such a doubt is found once, when the run starts, so no correction removes it. */
+static inline bool doubt_is_about_start(enum doubt_check check)
+{
+    return check == DOUBT_LATE_START || check == DOUBT_UNFIT_INPUT;
+}
+
 /* Every text may be empty. Only `expression` never contains data. */
 struct doubt {
     enum doubt_check check;

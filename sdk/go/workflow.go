@@ -19,7 +19,7 @@ type Workflow struct {
 	WaitThroughIncidents bool
 
 	// Status is the status when [Client.Start] returned, and is empty in other handles. It is
-	// "faulted" if the run failed immediately, for example because its input violates the schema.
+	// "faulted" if the run failed immediately.
 	Status api.WorkflowStatus
 	// Error is the error of a run that had failed when [Client.Start] returned, or nil.
 	Error *api.WorkflowError

@@ -72,7 +72,8 @@ class Shop:
         deploy(test)
 
     def start(self, definition, name='w', **arguments):
-        body = {'definition': definition, 'workflowId': name, 'input': arguments}
+        body = {'definition': definition, 'workflowId': name, 'input': arguments,
+                'onReuse': 'allow'}
         response = self.gateway.post(f'{SHOP}/workflows', body)
         assert response.status == 201, response
         return response.json['run']

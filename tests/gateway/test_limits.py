@@ -52,8 +52,8 @@ def test_sizes(test):
         check_problem(read_response(repeated), 400, 'INVALID', 'repeated')
 
     def start_status(key, workflow_id):
-        return gateway.post(f'{shop}/workflows', {'definition': 'echo', 'workflowId': workflow_id},
-                            headers={'Idempotency-Key': key}).status
+        body = {'definition': 'echo', 'workflowId': workflow_id, 'onReuse': 'allow'}
+        return gateway.post(f'{shop}/workflows', body, headers={'Idempotency-Key': key}).status
     assert [start_status('k' * size, 'w') for size in (0, 1, 255, 256)] == [400, 201, 201, 400]
     assert [start_status('id', 'w' * size) for size in (0, 129, 128)] == [400, 400, 201]
 

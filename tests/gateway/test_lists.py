@@ -76,7 +76,8 @@ def test_details_agree_with_the_search_by_task(api: Api) -> None:
 @pytest.mark.shared
 def test_a_batch_by_run_id_spares_other_runs_of_the_workflow(api: Api) -> None:
     api.deploy(HEAD + BRANCHES)
-    first, second = (api.start('order', 'same', {'problem': 'x'}) for _ in range(2))
+    first, second = (api.start('order', 'same', {'problem': 'x'}, onReuse='allow')
+                     for _ in range(2))
     for operation in ('get_', 'explain_', 'get_History', 'get_Result'):
         newest = api.request(operation.replace('_', 'Workflow'), workflowId='same')
         exact = api.request(operation.replace('_', 'Run'), run=first)

@@ -289,6 +289,7 @@ def replace_and_delete_a_failed_trip(api):
 
     trip, where = {'definition': 'trip', 'input': {'customer': 'ada'}}, {'workflowId': 'replaced'}
     api.startWorkflow({**trip, **where})
+    trip['onReuse'] = 'allow'
     assert fail() == api.startWorkflow({**trip, **where})['replacedRun']
     assert fail() == api.signalWithStart({**trip, 'event': {'type': 'x'}}, **where)['replacedRun']
     deleted = api.deleteRun(run=fail())

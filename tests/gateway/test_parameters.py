@@ -42,8 +42,11 @@ def test_starting(api):
     assert api.getRun(run=first['run'])['status'] == 'terminated'
     for policy in ('reject', 'allow-if-failed'):
         start('echo', 409, onReuse=policy)
+    for members in ({}, {'onConflict': 'use-existing'}):
+        problem = start('echo', 400, **members)
+        assert (problem['code'], problem['reason']) == ('INVALID', 'reuse-not-stated')
     start('echo', 201, onReuse='allow')
-    failed = start('fail', 201)
+    failed = start('fail', 201, onReuse='allow')
     assert (failed['status'], failed['error']['status']) == ('faulted', 402)
     start('echo', 409, onReuse='reject')
     newest = start('echo', 201, onReuse='allow-if-failed')

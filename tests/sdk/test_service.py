@@ -9,9 +9,12 @@ from cluster import wait_until
 from gateway import token_of
 from proxy import Canned, Proxy, script
 
-STRICT = {'document': {'dsl': '1.0.3', 'name': 'strict', 'version': '1.0.0'},
+STRICT = {'document': {'dsl': '1.0.3', 'name': 'strict', 'version': '1.0.0',
+                       'metadata': {'pawl': {'defaults': 'safe'}}},
           'input': {'schema': {'document': {'type': 'object', 'required': ['sku']}}},
-          'do': [{'rest': {'wait': 'PT1H'}}]}
+          'do': [{'check': {'if': '${ .sku == 0 }', 'raise': {'error': {
+                      'type': 'validation', 'status': 400, 'detail': 'no such sku'}}}},
+                 {'rest': {'wait': 'PT1H'}}]}
 
 
 def replace(test, name, text):
@@ -28,11 +31,14 @@ def test_starts_values_middleware_and_failures(sdk):
     worker, client = sdk.worker(concurrency=1, DRIVER_NEW_THREADS='1'), sdk.client()
     document = STRICT['document'] | {'namespace': client.namespace}
     client.call('deploy', source=json.dumps(STRICT | {'document': document}))
+    assert client.error('start', definition='strict', inputJson='{}').code == 'INVALID'
     for name in ('faulted', 'faulted too'):
-        started = client.start('strict', name)
+        started = client.start('strict', name, {'sku': 0})
         assert (started['status'], started['existing']) == ('faulted', False)
         assert started['error']['type'].endswith('/validation')
         assert 'sku' in started['error']['detail']
+    reuse = client.error('start', definition='strict', workflowId='faulted', inputJson='{"sku":1}')
+    assert reuse.code == 'INVALID'
     first = client.start('strict', 'open', {'sku': 1})
     assert (first['status'], first['existing'], first['error']) == ('running', False, None)
     wait_until('two warnings', lambda: client.log().count('it failed immediately') == 2)

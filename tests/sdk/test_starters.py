@@ -63,7 +63,7 @@ def test_the_readme(test, words):
         300)
     assert shell.poll() is None, log.read_text()
     assert '{"shippedTo":"1 Main St"}' in run(order)
-    assert 'PAWL_EXISTS' in run(f'! {order}')
+    assert 'has already finished' in run(f'! {order}')
     wait_until("the worker's log", lambda: re.search(r'app \| .*order-1: ship', log.read_text()))
     assert sum(not line.startswith('app | ') for line in log.read_text().splitlines()) == 5
     if words.endswith('--code'):
@@ -82,6 +82,14 @@ def test_the_starters_choose_the_options_that_a_new_program_should_have():
 
     # An expression would compare an exact amount, which is a string, as text.
     assert not re.search('(?i)exact', sources('starter/java'))
+
+
+def test_no_starter_pays_under_a_key_that_a_second_run_would_repeat():
+    files = pathlib.Path(ROOT, 'examples', 'starter').rglob('*.*')
+    keys = [key for each in files if each.suffix in (*SOURCE_SUFFIXES, '.c')
+            for key in re.findall(r'\bkey :?= (.*)', each.read_text())]
+    assert len(keys) == 9
+    assert all(re.search('(?i)idempotency_?key', key) for key in keys), keys
 
 
 def test_a_new_lint_warning_stops_no_new_project(test):

@@ -85,6 +85,8 @@ pawl_test(workflow_batch_deploy_test SOURCES run/batch_deploy_test.c ROOMS workf
 pawl_test(workflow_listen_test SOURCES run/listen_test.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_id_queue_test SOURCES run/id_queue_test.c ROOMS workflow LIBRARIES
   support_workflow)
+pawl_test(workflow_starts_test SOURCES starts/starts_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_slots_test SOURCES slots/slots_test.c code/function.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_checkpoint_test SOURCES run/checkpoint_test.c ROOMS workflow LIBRARIES

@@ -206,7 +206,7 @@ $defs:
                     description: Whether one begins while the one before runs.
                     enum: [allow, skip]
                   catchUp:
-                    description: What is late by more does not begin.
+                    description: A later start is omitted. By default, the newest missed one starts.
                     $ref: '#/$defs/interval'
                   input: { description: Of every one that begins so., type: object }
   schedule:

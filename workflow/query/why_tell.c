@@ -595,6 +595,8 @@ static void doubt_tell(struct teller *teller, const struct doubt *doubt)
                     "without an answer, and with always also the other runs of its version");
     else if (doubt->check == DOUBT_CAUGHT_EFFECT)
         say(teller, "; if the task is right all the same, retry with accept runs it");
+    else if (doubt_is_about_start(doubt->check))
+        say(teller, "%s", answers[doubt_rule(doubt->check)->answer]);
     else if (!doubt_is_about_commit(doubt->check))
         say(teller, "; retry continues after a correction with set or migrate%s",
             answers[doubt_rule(doubt->check)->answer]);

@@ -607,6 +607,7 @@ static const struct field errand_fields[] = {
     FIELD(struct errand, is_irrevocable, 31, FIELD_BOOL),
     FIELD(struct errand, baggage, 35, FIELD_STRING),
     FIELD(struct errand, workflow_id, 36, FIELD_STRING),
+    FIELD(struct errand, task, 47, FIELD_STRING),
 };
 static const struct schema schema_errand = SCHEMA("errand", struct errand, errand_fields);
 
@@ -679,6 +680,8 @@ static const struct field schedule_row_fields[] = {
     FIELD(struct schedule_row, fill_total, 20, FIELD_U64),
     FIELD(struct schedule_row, fill_done, 21, FIELD_U64),
     FIELD(struct schedule_row, settings, 22, FIELD_VALUE),
+    FIELD(struct schedule_row, deferred_us, 23, FIELD_U64),
+    FIELD(struct schedule_row, late_run, 24, FIELD_ID),
 };
 const struct schema schema_schedule_row =
     SCHEMA("schedule-row", struct schedule_row, schedule_row_fields);

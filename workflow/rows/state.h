@@ -386,6 +386,7 @@ enum listing_cause {
     LISTED_ABANDONED = 2,  /* the run has continued without its branch */
     LISTED_UNFINISHED = 3, /* a function's clean-up, or the work after a commit */
     LISTED_DROPPED = 4,    /* a function has ended while the operation was waiting to run */
+    LISTED_UNSTARTED = 9,  /* the start of a detached child was rejected */
 };
 
 /* A report that was rejected because it came too late (run/recovery/evidence.h). */
@@ -651,6 +652,7 @@ struct errand {
     struct bytes baggage;         /* likewise */
     struct bytes workflow_id;     /* likewise */
     struct bytes child_id;        /* START: the workflow ID that its parent has chosen, if any */
+    struct bytes task;            /* START of a detached child: the pointer of its parent's task */
     uint8_t status;               /* REPORT: enum run_status, how it has ended */
     bool has_committed;           /* REPORT: as in its header */
     bool is_irrevocable;          /* likewise; only such a child reports RUN_RUNNING */
@@ -735,6 +737,8 @@ struct schedule_row {
     /* Of the running backfill; `fill_from_us` is 0 if an earlier release has written the row. */
     uint64_t fill_from_us, fill_total, fill_done;
     struct bytes settings; /* of a schedule with a key, as they were set; otherwise empty */
+    uint64_t deferred_us;  /* the time whose start waits for a quota; 0: none does */
+    struct id128 late_run; /* the newest time's run, if it started so late that it was held */
 };
 
 struct handout_row {

@@ -340,6 +340,7 @@ static enum pawl_error begin(struct play *play)
     static const struct run_starter starter = {.name = BYTES_INITIAL("requester")};
     struct command start = {.kind = CMD_START,
                             .started_by = &starter,
+                            .is_scenario = true,
                             .start = {.namespace_name = definition_namespace(play->definition),
                                       .definition = definition_name(play->definition),
                                       .version = definition_version(play->definition),

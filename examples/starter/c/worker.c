@@ -15,10 +15,9 @@ static enum pawl_task_state record(struct pawl_task *task, void *user)
 
 static enum pawl_task_state charge(struct pawl_task *task, void *user)
 {
-    /* A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
-     * made from the order's ID, and it charges once. */
-    char key[256]; /* a workflow ID has at most 128 bytes */
-    snprintf(key, sizeof key, "charge-%s", pawl_task_workflow_id(task));
+    /* A step can arrive twice with the same key, so the bank charges once. An order that is
+     * placed again has another key, and is paid again. */
+    const char *key = pawl_task_idempotency_key(task);
 
     double amount;
     if (pawl_task_get_double(task, &amount, "amount") == PAWL_OK) {

@@ -77,9 +77,9 @@ func record[Input any](_ context.Context, step pawl.Step[Input]) (workflow.None,
 }
 
 func chargeCard(_ context.Context, step pawl.Step[float64]) (string, error) {
-	// A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
-	// made from the order's ID, and it charges once.
-	key := "charge-" + step.WorkflowID
+	// A step can arrive twice with the same key, so the bank charges once. An order that is
+	// placed again has another key, and is paid again.
+	key := step.IdempotencyKey
 	payments.LoadOrStore(key, step.Input)
 	log.Printf("%s: charge %v", step.WorkflowID, step.Input)
 	return key, nil

@@ -24,9 +24,9 @@ func record(_ context.Context, step pawl.Step[any]) (any, error) {
 }
 
 func charge(_ context.Context, step pawl.Step[payment]) (map[string]string, error) {
-	// A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
-	// made from the order's ID, and it charges once.
-	key := "charge-" + step.WorkflowID
+	// A step can arrive twice with the same key, so the bank charges once. An order that is
+	// placed again has another key, and is paid again.
+	key := step.IdempotencyKey
 	payments.LoadOrStore(key, step.Input.Amount)
 	log.Printf("%s: charge %v", step.WorkflowID, step.Input.Amount)
 	return map[string]string{"paymentId": key}, nil

@@ -30,9 +30,9 @@ def refund(step: pawl.Step[Any]) -> None:
 
 @pawl.step("charge", compensate=refund, attempt_timeout=30)
 def charge(step: pawl.Step[float]) -> str:
-    # A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
-    # made from the order's ID, and it charges once.
-    key = f"charge-{step.workflow_id}"
+    # A step can arrive twice with the same key, so the bank charges once. An order that is
+    # placed again has another key, and is paid again.
+    key = step.idempotency_key
     payments.setdefault(key, step.input)
     record(step)
     return key

@@ -18,9 +18,9 @@ def record(step: Step[Any]) -> None:
 
 @worker.step("charge")
 def charge(step: Step[Any]) -> dict[str, str]:
-    # A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
-    # made from the order's ID, and it charges once.
-    key = f"charge-{step.workflow_id}"
+    # A step can arrive twice with the same key, so the bank charges once. An order that is
+    # placed again has another key, and is paid again.
+    key = step.idempotency_key
     payments.setdefault(key, step.input["amount"])
     record(step)
     return {"paymentId": key}

@@ -47,7 +47,8 @@ static enum work_kind kind_of(struct bytes step)
 {
     if (!has_member(step, "note", ""))
         return WORK_NOTE;
-    if (has_member(step, "cause", "dropped") || has_member(step, "cause", "unfinished"))
+    if (has_member(step, "cause", "dropped") || has_member(step, "cause", "unfinished") ||
+        has_member(step, "cause", "unstarted"))
         return WORK_UNFINISHED;
     return has_member(step, "cause", "") ? WORK_IN_DOUBT : WORK_DONE;
 }
@@ -106,6 +107,9 @@ static const char *remark_of(struct bytes step)
     if (has_member(step, "cause", "dropped"))
         return "the function was cancelled or returned without this work, and possibly more;\n"
                "    do it by hand if it is still needed, then settle";
+    if (has_member(step, "cause", "unstarted"))
+        return "the child did not start; pawl wf history has the cause and its input;\n"
+               "    start it yourself if it is still needed, then settle";
     if (kind_of(step) == WORK_DONE)
         return "it took effect, and settling does not reverse that; do so in the service, or keep "
                "it";

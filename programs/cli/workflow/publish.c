@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "client/names/reuse.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/event_argument.h"
 #include "programs/cli/workflow/wait.h"
@@ -159,15 +160,15 @@ static enum exit_code signal_with_start(const struct arguments *arguments)
                         "--by cannot be used with --start, which takes a workflow ID")
             : json_given_text("--input", given, &input, &session.diag);
     struct baggage_text baggage;
-    struct pawl_publish event = {.size = sizeof event,
-                                 .workflow_id = arguments->words[0],
-                                 .definition = arguments->values[OPTION_START],
-                                 .version = arguments->values[OPTION_VERSION],
-                                 .input_json = (const char *)input.data,
-                                 .on_reuse = option_choice(arguments, OPTION_ON_REUSE),
-                                 .baggage =
-                                     baggage_escape(arguments->values[OPTION_BAGGAGE], &baggage),
-                                 .reply = arguments->values[OPTION_REPLY] != NULL};
+    struct pawl_publish event = {
+        .size = sizeof event,
+        .workflow_id = arguments->words[0],
+        .definition = arguments->values[OPTION_START],
+        .version = arguments->values[OPTION_VERSION],
+        .input_json = (const char *)input.data,
+        .on_reuse = reuse_policy_named(bytes_string(arguments->values[OPTION_ON_REUSE])),
+        .baggage = baggage_escape(arguments->values[OPTION_BAGGAGE], &baggage),
+        .reply = arguments->values[OPTION_REPLY] != NULL};
     code = error == PAWL_OK ? event_send(&session, arguments->words[1], &event)
                             : session_fail(&session, error, NULL);
     buffer_done(&input);

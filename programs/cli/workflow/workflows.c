@@ -1,6 +1,7 @@
 /* pawl wf ... */
 #include <stdio.h>
 
+#include "client/names/reuse.h"
 #include "programs/cli/archive/target.h"
 #include "programs/cli/code/turns.h"
 #include "programs/cli/repair/outcomes.h"
@@ -74,7 +75,8 @@ static enum exit_code start_run(struct session *session, struct pawl_start *star
         return session_fail(
             session, error,
             "pawl def ls lists the deployed definitions; select another namespace with -n");
-    if (error == PAWL_E_EXISTS && start->on_reuse == PAWL_REUSE_ALLOW)
+    if (error == PAWL_E_EXISTS &&
+        (start->on_reuse == PAWL_REUSE_UNSTATED || start->on_reuse == PAWL_REUSE_ALLOW))
         return session_fail(session, error,
                             "pass --on-conflict use-existing to reuse the open run, "
                             "--on-conflict queue to run after it, or "
@@ -118,7 +120,7 @@ static enum exit_code start_given(const struct arguments *arguments, struct byte
         .attributes_json = attributes,
         .baggage = baggage_escape(arguments->values[OPTION_BAGGAGE], &baggage),
         .on_conflict = (enum pawl_on_conflict)option_choice(arguments, OPTION_ON_CONFLICT),
-        .on_reuse = (enum pawl_on_reuse)option_choice(arguments, OPTION_ON_REUSE)};
+        .on_reuse = reuse_policy_named(bytes_string(arguments->values[OPTION_ON_REUSE]))};
     if (arguments->values[OPTION_FROM] != NULL)
         return workflow_start_file(arguments, &start);
     enum exit_code code = session_open(&session, arguments);

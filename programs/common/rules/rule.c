@@ -82,6 +82,9 @@ static enum pawl_error members_append(const struct reading *reading, struct byte
 static enum pawl_error start_read(const struct reading *reading, struct bytes node,
                                   struct in_rule *rule, struct buffer *code)
 {
+    /* A rule that states no policy allows the reuse. */
+    static const enum pawl_on_reuse reuses[] = {PAWL_REUSE_ALLOW, PAWL_REUSE_ALLOW_IF_FAILED,
+                                                PAWL_REUSE_REJECT};
     const struct document *document = reading->context.document;
     unsigned on_conflict, on_reuse;
     TRY(document_keys(document, node, "'start'",
@@ -93,7 +96,7 @@ static enum pawl_error start_read(const struct reading *reading, struct bytes no
     TRY(document_choice(document, node, "onReuse", NAMES("allow", "allow-if-failed", "reject"),
                         &on_reuse));
     rule->on_conflict = (enum pawl_on_conflict)on_conflict;
-    rule->on_reuse = (enum pawl_on_reuse)on_reuse;
+    rule->on_reuse = reuses[on_reuse];
     if (rule->on_conflict == PAWL_CONFLICT_QUEUE && rule->on_reuse != PAWL_REUSE_ALLOW)
         return document_fail(document, node,
                              "'onConflict: queue' reuses the workflow ID; remove 'onReuse'");

@@ -56,6 +56,7 @@ static const struct {
     {REASON_REPEATS_CHILD, NULL, repeat},
     {REASON_REPEATS_STEP, NULL, repeat},
     {REASON_REQUEST_BLOCKED, NULL, "pawl cluster unblock lifts the block"},
+    {REASON_REUSE_NOT_STATED, NULL, "pass another --id, or --on-reuse allow"},
     {REASON_RUN_QUARANTINED, NULL, lift},
     {REASON_TASK_AMBIGUOUS, NULL, "select the task with --task"},
     {REASON_TASK_EXCLUDES_CALLER, NULL,

@@ -104,8 +104,8 @@ components:
           description: >-
             With `interrupted`: `accepted` if the step failed after it took effect, or `abandoned`
             if the run continued without its branch. Otherwise `unfinished` for the clean-up of a
-            cancelled function or the work after a commit, or `dropped` for work that a function has
-            left undone.
+            cancelled function or the work after a commit, `dropped` for work that a function has
+            left undone, or `unstarted` for a detached child whose start was rejected.
         compensated:
           type: boolean
           description: Its compensation ran; without a `note`, possibly before the step took effect.

@@ -113,7 +113,9 @@ components:
           type: integer
           format: int64
           minimum: 1000
-          description: 'A start that is later than this is omitted (default: 60,000).'
+          description: >-
+            A start that is later than this is omitted. By default, the newest missed time starts,
+            and its run waits for an operator if it is over an hour late.
         input: {description: 'The input of each run (default: `{}`).'}
       example: {cron: 0 6 * * *, timeZone: Europe/Berlin, input: {customer: acme}}
     TriggerRequest:

@@ -292,7 +292,9 @@ components:
         onReuse:
           type: string
           enum: [allow, allow-if-failed, reject]
-          description: 'The policy if a workflow with this ID has finished (default: `allow`).'
+          description: >-
+            The policy if a workflow with this ID has finished. Without it, such a start fails with
+            `INVALID` and the reason `reuse-not-stated`, unless it queues or terminates.
         baggage:
           type: string
           maxLength: 2048

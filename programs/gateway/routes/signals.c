@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "client/names/reuse.h"
 #include "programs/gateway/base/fields.h"
 #include "proto/value/counted.h"
 
@@ -16,10 +17,7 @@ void route_signal_with_start(struct request *request)
                                         .version = body_text(request, "version"),
                                         .input_json = body_json(request, "input"),
                                         .baggage = body_text(request, "baggage"),
-                                        .on_reuse = text_is(reuse, "allow-if-failed")
-                                                        ? PAWL_REUSE_ALLOW_IF_FAILED
-                                                    : text_is(reuse, "reject") ? PAWL_REUSE_REJECT
-                                                                               : PAWL_REUSE_ALLOW,
+                                        .on_reuse = reuse_policy_named(reuse),
                                         .reply = request_flag(request, "reply")};
     REQUEST_CALL(request, route_event_sent, pawl_publish, &signal);
 }

@@ -1,6 +1,7 @@
 /* Starting a workflow and getting its result or its state, all with `Prefer: wait`. */
 #include <stdio.h>
 
+#include "client/names/reuse.h"
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/base/members.h"
 #include "programs/gateway/http/request_id.h"
@@ -300,9 +301,7 @@ void service_start(struct request *request)
                        : text_is(conflict, "terminate")  ? PAWL_CONFLICT_TERMINATE
                        : text_is(conflict, "queue")      ? PAWL_CONFLICT_QUEUE
                                                          : PAWL_CONFLICT_FAIL,
-        .on_reuse = text_is(reuse, "allow-if-failed") ? PAWL_REUSE_ALLOW_IF_FAILED
-                    : text_is(reuse, "reject")        ? PAWL_REUSE_REJECT
-                                                      : PAWL_REUSE_ALLOW,
+        .on_reuse = reuse_policy_named(reuse),
         .attributes_json = request_member_json(request, body, "attributes"),
         .priority = (uint32_t)request_member_integer(body, "priority", 0),
         .baggage = request_member_text(request, body, "baggage"),

@@ -982,7 +982,8 @@ type ScheduleList struct {
 // ScheduleSettings is a schema of the HTTP API. The settings of a schedule with a key. It
 // needs either "cron" or "everyMs".
 type ScheduleSettings struct {
-	// A start that is later than this is omitted (default: 60,000).
+	// A start that is later than this is omitted. By default, the newest missed time starts, and
+	// its run waits for an operator if it is over an hour late.
 	CatchUpMs int64 `json:"catchUpMs,omitempty"`
 	// A cron expression with five fields.
 	Cron string `json:"cron,omitempty"`
@@ -1102,7 +1103,8 @@ type StartRequest struct {
 	// The action if a workflow with this ID is open (default: "fail"). With "queue", the new run
 	// waits until the earlier runs of the ID have finished.
 	OnConflict string `json:"onConflict,omitempty"`
-	// The policy if a workflow with this ID has finished (default: "allow").
+	// The policy if a workflow with this ID has finished. Without it, such a start fails with
+	// "INVALID" and the reason "reuse-not-stated", unless it queues or terminates.
 	OnReuse string `json:"onReuse,omitempty"`
 	// The priority of the steps; 1 is first (default: the definition's, or 3).
 	Priority int64 `json:"priority,omitempty"`
@@ -1147,7 +1149,8 @@ type TaskMigration struct {
 type UnknownStep struct {
 	// With "interrupted": "accepted" if the step failed after it took effect, or "abandoned" if
 	// the run continued without its branch. Otherwise "unfinished" for the clean-up of a cancelled
-	// function or the work after a commit, or "dropped" for work that a function has left undone.
+	// function or the work after a commit, "dropped" for work that a function has left undone, or
+	// "unstarted" for a detached child whose start was rejected.
 	Cause string `json:"cause,omitempty"`
 	// Its compensation ran; without a "note", possibly before the step took effect.
 	Compensated bool `json:"compensated,omitempty"`

@@ -45,7 +45,7 @@ type Schedule struct {
 	Every    time.Duration
 	// Overlap is "allow", which is the default, or "skip" to omit a start while a run is open.
 	Overlap string
-	// CatchUp is how late a run may start. The default is a minute.
+	// CatchUp is how late a run may start. By default, the newest missed time starts.
 	CatchUp time.Duration
 	// Input is a struct or a map.
 	Input any

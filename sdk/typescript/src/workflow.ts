@@ -90,7 +90,7 @@ export class WorkflowHandle<Output = unknown> {
   readonly run: string | undefined;
   /**
    * The status when `start` returned, and undefined in other handles. It is `faulted` if the run
-   * failed immediately, for example because its input violates the schema.
+   * failed immediately.
    */
   readonly status: Schemas['WorkflowStatus'] | undefined;
   /** The error of a run that had failed when `start` returned. */

@@ -116,7 +116,7 @@ def test_correct_workflows_pass(test):
         esac; echo {}''') + '''
         pawl limit set ship breaker.failures=1 breaker.wait=1h
         pawl wf start once --id once --wait; mv books once; pawl wf delete once
-        for again in 1 2; do pawl wf start limited --id limited --wait; done
+        for again in 1 2; do pawl wf start limited --id limited --on-reuse allow --wait; done
         pawl wf start declined --id declined --wait || true; rm books
         for queued in 1 2; do pawl wf start waiting --id waiting --on-conflict queue; done
         pawl wf start cancelled --id cancelled; until_true '[ -e held ]'

@@ -54,7 +54,7 @@ def case_delete(test):
     _start(test, 'first')
     test.check('its id is free again', _is_there(test, 'first'))
     _end(test, 'first')
-    _start(test, 'first')
+    test.pawl_ok('wf', 'start', 'saga', '--id', 'first', '--on-reuse', 'allow', namespace='shop')
     _end(test, 'first')
     newest = test.pawl_ok('wf', 'delete', 'first', namespace='shop').out
     earlier = re.search(r'(?m)^an earlier run .*: pawl (wf delete \S+)$', newest)

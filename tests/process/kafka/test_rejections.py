@@ -58,18 +58,17 @@ def test_a_rejected_record_is_a_dead_letter_and_nothing_else_is(test):
     produce({'start': 'hold', 'id': 'open'}, {'start': 'plain', 'id': 'closed'},
             {'start': 'plain', 'id': 'large', 'pad': pad}, {'signal': 'open', 'pad': pad},
             {'event': True, 'pad': pad}, {'signal': 'closed'}, {'start': 'hold', 'id': 'open'},
-            {'start': 'strict', 'id': 'faulted'}, {'other': True}, {'signal': 'open'})
+            {'start': 'strict', 'id': 'invalid'}, {'other': True}, {'signal': 'open'})
     letters = wait_letters()
     assert {offset: headers['pawl_error'] for offset, headers in letters.items()} == {
-        **dict.fromkeys((2, 3, 4), 'QUOTA_PAYLOAD'), 5: 'CONFLICT', 6: 'EXISTS'}
+        **dict.fromkeys((2, 3, 4), 'QUOTA_PAYLOAD'), 5: 'CONFLICT', 6: 'EXISTS', 7: 'INVALID'}
     assert {headers['pawl_partition'] for headers in letters.values()} == {'1'}
-    assert shop(test, 'wf', 'show', 'faulted')['error']['type'].endswith('/validation')
     assert [bridge.metric(f'{name}_total') for name in (
-        'records', 'skipped', 'dead_letters', 'offset_resets')] == [4, 1, 5, 0]
+        'records', 'skipped', 'dead_letters', 'offset_resets')] == [3, 1, 6, 0]
     bridge.wait_metric('partition_paused', 0)
     shop(test, 'quota', 'rm')
     produce(values[2])
-    assert len(wait_letters()) == 5 and started(test)[-1] == 'large'
+    assert len(wait_letters()) == 6 and started(test)[-1] == 'large'
 
     def dead_letter_meets(error, count):
         bridge.failpoints.pause_at('kafka-dead-letter')
@@ -85,7 +84,7 @@ def test_a_rejected_record_is_a_dead_letter_and_nothing_else_is(test):
     assert kafka.committed('shop', 'orders', 2)[1] == len(values) - 1
     kafka.accept_writes()
     assert 'pawl_omitted' not in wait_letters()[len(values) - 1]
-    assert bridge.metric('dead_letters_total') == 7
+    assert bridge.metric('dead_letters_total') == 8
 
     bridge.wait_ready()
     bridge.wait_metric('partition_paused', 0)

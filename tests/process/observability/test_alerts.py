@@ -113,11 +113,12 @@ def case_every_start_that_an_outage_omits_is_counted(test: Test) -> None:
 def case_an_independent_child_that_cannot_start_raises_an_alert(test: Test) -> None:
     [node] = test.watched(1).form().nodes
     child = {'namespace': 'default', 'name': 'child', 'version': '1.0.0'}
-    unusable = {'pawl': {'defaults': 'standard', 'attributes': {'sku': '${ [.] }'}}}
     test.pawl_ok('def', 'deploy', '-', stdin=json.dumps({
-        'document': {'dsl': '1.0.3', **child, 'metadata': unusable},
+        'document': {'dsl': '1.0.3', **child},
         'do': [{'only': {'set': {'x': 1}}}]}))
-    deploy(test, 'parent', {'run': {'workflow': child, 'await': False}}, {'every': 'P1D'})
+    detached = {'first': {'run': {'workflow': child, 'await': False}}}
+    deploy(test, 'parent', {'do': [detached, {'stay': {'wait': 'P1D'}}]}, {'every': 'P1D'})
+    test.pawl_ok('quota', 'set', 'open=1')
     before = scrape(node.http)
 
     test.pawl_ok('schedule', 'trigger', 'parent')

@@ -46,7 +46,7 @@ def shop(test, *words):
 
 def run(test, definition, workflow_id, value):
     return test.pawl('-o', 'json', 'wf', 'start', definition, '--id', workflow_id, '--input', '-',
-                     '--wait', stdin=json.dumps(value), namespace=test.shop)
+                     '--on-reuse', 'allow', '--wait', stdin=json.dumps(value), namespace=test.shop)
 
 
 def feed(test, types):

@@ -276,7 +276,7 @@ def case_names_and_runs(test):
     request = str(uuid4())
     first = ['wf', 'start', 'give', '--id', 'x', '--request', request, '-i', '{"n":1}']
     test.pawl_ok(*first)
-    test.pawl_ok('wf', 'start', 'give', '--id', 'x', '-i', '{"n":2}')
+    test.pawl_ok('wf', 'start', 'give', '--id', 'x', '--on-reuse', 'allow', '-i', '{"n":2}')
     test.check('who waits gets the end of the run that it started',
                test.pawl_ok(*first, '--wait').json == {'got': 1})
     run = test.pawl_ok('-o', 'json', *first).json['run']

@@ -16,6 +16,6 @@ def test_the_guide_works(test, guide):
     Reader(test).follow(read(guide, without=TESTED_ELSEWHERE.get(guide, ())))
 
 
-def test_a_finished_id_starts_again_without_the_reuse_policy(test):
-    with pytest.raises(Failed, match=r'(?s)printed\nstarted\nalready started\n.*\nstarted\n'):
+def test_the_guide_does_not_swallow_a_finished_id_without_the_reuse_policy(test):
+    with pytest.raises(Failed, match='has already finished'):
         Reader(test).follow(read('starting').replace(', on_reuse="reject"', ''))

@@ -78,7 +78,7 @@ REMOTE = [
     (['def', 'deploy', 'child.yaml'], 1, 'choose between literal names'),
     (['-n', 'prod', 'def', 'deploy', 'order.yaml'], 1, 'change document.namespace or omit -n'),
     (['def', 'deploy', 'changed.yaml'], 4, 'raise the version'),
-    (['-n', 'shop', 'wf', 'start', 'order', '-i', '{}'], 0, 'failed immediately: .*customer'),
+    (['-n', 'shop', 'wf', 'start', 'order', '-i', '{}'], 1, 'customer.*nothing was started'),
     (['-n', 'shop', 'wf', 'start', 'order', '-i', GOOD, '--id', 'b1'], 4, '--on-conflict'),
     (['-n', 'shop', 'wf', 'start', 'order', '--id', 'b1 '], 1, 'ends with a space; remove it'),
     (['-n', 'shop', 'wf', 'start', 'order', '--id', 'b1\r'], 1, 'ends with a carriage return'),
@@ -186,8 +186,11 @@ def case_a_terminal_is_told_why_a_command_waits(test):
 
 def case_the_answer_to_a_start_shows_an_immediate_failure(test, monkeypatch):
     _shop(test, monkeypatch)
+    test.deploy("document: { dsl: '1.0.3', namespace: shop, name: bad, version: '1.0.0' }\n"
+                'do: [ { fail: { raise: { error: { type: validation, status: 400 } } } } ]')
+    assert 'failed immediately' in test.pawl_ok('-n', 'shop', 'wf', 'start', 'bad').err
     for naming in ([], ['--id', 'bad']):
-        start = ['-n', 'shop', '-o', 'json', 'wf', 'start', 'order', '--request', uuid.uuid4()]
+        start = ['-n', 'shop', '-o', 'json', 'wf', 'start', 'bad', '--request', uuid.uuid4()]
         answer = test.pawl_ok(*start, *naming, '-i', '{}').json
         assert answer['status'] == 'faulted' and answer['error']['type'].endswith('/validation')
         assert test.pawl_ok(*start, *naming, '-i', '{}').json == answer

@@ -6,10 +6,10 @@ from typing import Any
 import pytest
 from cluster import wait_until
 
-DEFINITION = '''document: {dsl: 1.0.3, namespace: default, name: row, version: 1.0.0,
-  metadata: {pawl: {defaults: standard}}}
+DEFINITION = '''document: {dsl: 1.0.3, namespace: default, name: row, version: 1.0.0}
 input: {schema: {document: {type: object}}}
-do: [{rest: {if: '${ .rests }', wait: PT1H}}]
+do: [{rest: {if: '${ .rests }', wait: PT1H}},
+     {fail: {if: '${ .fails }', raise: {error: {type: validation, status: 400}}}}]
 '''
 START = ('wf', 'start', 'row', '--from')
 
@@ -78,12 +78,13 @@ def test_failures_name_their_line(test: Any) -> None:
                                    ('{}\n\0{}\n', [], 'standard input:2:'),
                                    ('{}', ['--wait'], '--wait cannot be used'),
                                    ('{}', ['--id', 'x' * 91], 'shorter --id'),
+                                   ('7', [], 'standard input:1: the input does not fit'),
                                    ('{}', ['--version', '9.0.0'], 'standard input:1:')):
         outcome = test.pawl(*START, '-', *options, stdin=text)
         assert outcome.code != 0
         assert message in outcome.err
     assert count(test) == 0
-    outcome = test.pawl(*START, '-', stdin='{}\n7\n')
+    outcome = test.pawl(*START, '-', stdin='{}\n{"fails": true}\n')
     assert (outcome.code, count(test)) == (7, 2)
     assert 'line 2: faulted row-' in outcome.out
 

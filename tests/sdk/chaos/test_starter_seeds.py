@@ -23,11 +23,12 @@ COMPILED = {'ts': ('', 'node src/order.test.ts'),
             'java': ('', 'mvn --offline surefire:test -DforkCount=0')}
 
 # In each language: the key of a charge, and one that differs for each attempt.
-KEYS = {'python': (r'charge-\{step.workflow_id\}', 'charge-{step.attempt}'),
-        'ts': (r'charge-\$\{(\w+).workflowId\}', r'charge-${\1.attempt}'),
-        'go': (r'"charge-" \+ (\w+).WorkflowID', r'"charge-" + string(rune(48+\1.Attempt))'),
-        'java': (r'"charge-" \+ (\w+).workflowId\(\)', r'"charge-" + \1.attempt()'),
-        'c': (r'"charge-%s", pawl_task_workflow_id', '"charge-%u", pawl_task_attempt')}
+KEYS = {'python': (r'key = step.idempotency_key', 'key = f"charge-{step.attempt}"'),
+        'ts': (r'key = (\w+).idempotencyKey', r'key = `charge-${\1.attempt}`'),
+        'go': (r'key := (\w+).IdempotencyKey', r'key := "charge-" + string(rune(48+\1.Attempt))'),
+        'java': (r'key = (\w+).idempotencyKey\(\)', r'key = "charge-" + \1.attempt()'),
+        'c': (r'key = pawl_task_idempotency_key\(task\)',
+              'key = pawl_task_attempt(task) > 1 ? "charge-2" : "charge-1"')}
 
 
 def plant_mistake(project, language):

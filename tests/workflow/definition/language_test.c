@@ -182,6 +182,7 @@ static void claim_check(struct page *page, const char *line)
     char id[16];
     (void)snprintf(id, sizeof id, "e%u", ++page->run_count);
     struct command command = {.kind = CMD_START,
+                              .is_scenario = true,
                               .start = {.namespace_name = BYTES_LITERAL("default"),
                                         .definition = page->definition,
                                         .workflow_id = arena_copy(&page->lasting, bytes_string(id)),

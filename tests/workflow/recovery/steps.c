@@ -7,10 +7,15 @@
 
 static size_t checked_count;
 
-void steps_start_with(const char *source, const char *input)
+void steps_deploy(const char *source)
 {
     checked_count = 0;
     driver_deploy(source);
+}
+
+void steps_start_with(const char *source, const char *input)
+{
+    steps_deploy(source);
     driver_start("w", "w", input);
 }
 

@@ -54,6 +54,8 @@
     }
 #define AT_EACH_POSITION(name) AT(name, 0), AT(name, 1), AT(name, 2)
 
+/* Deploys a definition before any step is dispatched. */
+void steps_deploy(const char *source);
 /* Deploys the definition `w`, and starts it. */
 void steps_start(const char *source);
 void steps_start_with(const char *source, const char *input);

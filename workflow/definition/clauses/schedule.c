@@ -137,9 +137,9 @@ static enum pawl_error settings_read(struct compile *compile, struct bytes node,
         TRY(overlap_read(compile, part, &schedule->skips));
     if (node_get(node, "input", &schedule->input))
         TRY(node_want_map(compile, schedule->input, "the input of scheduled runs"));
-    if (!node_get(node, "catchUp", &part))
-        return PAWL_OK;
-    return constant_read(compile, part, "catchUp", &schedule->late_us);
+    schedule->has_catch_up = node_get(node, "catchUp", &part);
+    return schedule->has_catch_up ? constant_read(compile, part, "catchUp", &schedule->late_us)
+                                  : PAWL_OK;
 }
 
 /* ---- events ---- */
@@ -351,6 +351,7 @@ enum pawl_error schedule_settings_read(struct bytes settings, struct arena *aren
     TRY(node_want_keys(&compile, settings, "a schedule", rules));
     TRY(timing_read(&compile, schedule));
     TRY(milliseconds_read(&compile, "catchUpMs", &schedule->late_us));
+    schedule->has_catch_up = node_get(settings, "catchUpMs", &part);
     if (node_get(settings, "overlap", &part))
         TRY(overlap_read(&compile, part, &schedule->skips));
     if (node_get(settings, "input", &part))
@@ -373,6 +374,21 @@ uint64_t schedule_next_us(const struct schedule *schedule, const struct zone *zo
     }
     const int64_t next_s = cron_next_s(&schedule->cron, zone, (int64_t)(after_us / 1000000));
     return next_s == INT64_MAX ? UINT64_MAX : (uint64_t)next_s * 1000000;
+}
+
+/* Cron can only be searched forwards, and an outage can span millions of times, so this bisects. */
+uint64_t schedule_newest_us(const struct schedule *schedule, const struct zone *zone,
+                            uint64_t begin_us, uint64_t known_us, uint64_t until_us)
+{
+    while (known_us < until_us) {
+        const uint64_t middle_us = known_us + (until_us - known_us) / 2;
+        const uint64_t next_us = schedule_next_us(schedule, zone, begin_us, middle_us);
+        if (next_us <= until_us)
+            known_us = next_us;
+        else
+            until_us = middle_us;
+    }
+    return known_us;
 }
 
 uint64_t schedule_count(const struct schedule *schedule, const struct zone *zone, uint64_t begin_us,

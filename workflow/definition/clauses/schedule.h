@@ -23,7 +23,8 @@ struct schedule {
     struct bytes text;  /* of the interval or the cron, or types of events; for people */
     struct bytes zone;  /* CRON: its name; empty: UTC */
     bool skips;         /* one that is due while the run before is open does not begin */
-    uint64_t late_us;   /* what is due longer ago than that does not begin any more */
+    bool has_catch_up;  /* its author has stated `late_us` */
+    uint64_t late_us;   /* an older time is omitted; without `catchUp`, only for a newer one */
     struct bytes input; /* value, of every run that no event begins */
     /* ON; what is asked of events names nothing but them: */
     const struct event_filter *filters;
@@ -44,6 +45,9 @@ MUST_USE enum pawl_error schedule_settings_read(struct bytes settings, struct ar
  * begin_us: of the schedule. */
 uint64_t schedule_next_us(const struct schedule *schedule, const struct zone *zone,
                           uint64_t begin_us, uint64_t after_us);
+/* Returns the newest time of `every` or `cron` up to `until_us`. `known_us` is one such time. */
+uint64_t schedule_newest_us(const struct schedule *schedule, const struct zone *zone,
+                            uint64_t begin_us, uint64_t known_us, uint64_t until_us);
 /* Returns the number of times after `after_us` and before `until_us`, of `every` or `cron`. */
 uint64_t schedule_count(const struct schedule *schedule, const struct zone *zone, uint64_t begin_us,
                         uint64_t after_us, uint64_t until_us);

@@ -105,8 +105,10 @@ static void step_pack(struct buffer *out, struct bytes workflow_id, const struct
     static const char *const causes[] = {[LISTED_ACCEPTED] = "accepted",
                                          [LISTED_ABANDONED] = "abandoned",
                                          [LISTED_UNFINISHED] = "unfinished",
-                                         [LISTED_DROPPED] = "dropped"};
-    const bool has_cause = step->cause != LISTED_OTHERWISE && step->cause <= LISTED_DROPPED;
+                                         [LISTED_DROPPED] = "dropped",
+                                         [LISTED_UNSTARTED] = "unstarted"};
+    const bool has_cause =
+        step->cause < sizeof causes / sizeof *causes && causes[step->cause] != NULL;
     const bool has_report = step->late.effect != EFFECT_UNSTATED;
     const bool has_remark = step->is_interrupted || step->is_compensated;
     const struct counted map = counted_map(out);

@@ -1,6 +1,7 @@
 /* Errands: what one run wants of another (child.h), as a command of its own for that other one. */
 #include "workflow/run/commands/errand.h"
 
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/legacy.h"
 #include "workflow/rows/code/pages.h"
 #include "workflow/rows/find.h"
@@ -144,12 +145,33 @@ static enum pawl_error report_take(struct decide *decide, const struct errand *e
     return wf_decide_instead(decide, &report, wf_report);
 }
 
-/* Nobody waits for it: the history of who wanted it says why there is no such run. */
+/* The key is that of no step. It only gives an operator a name by which to settle the entry. */
+static enum pawl_error unstarted_list(struct decide *decide, struct run *parent,
+                                      const struct errand *errand)
+{
+    char run[37], child[37];
+    id128_format(parent->id, run);
+    id128_format(errand->child, child);
+    const struct unknown_step entry = {.task = errand->task,
+                                       .type = errand->type,
+                                       .key = wf_text(decide, "%s/child/%s", run, child),
+                                       .cause = LISTED_UNSTARTED};
+    if (entry.key.data == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    TRY(wf_unknown_add(decide, parent, &entry));
+    return wf_unknowns_store(decide, parent);
+}
+
+/* Nobody waits for it, so its parent lists it, and records why it was rejected and its input. It
+ * does not wait for a quota, because its parent may be what uses that up. */
 static enum pawl_error refusal_note(struct decide *decide, const struct errand *errand)
 {
     const struct journal_event event = {.kind = EV_START_REFUSED,
+                                        .task = errand->task,
                                         .type = errand->type,
                                         .session = errand->child,
+                                        .value = errand->value,
                                         .detail =
                                             wf_text(decide, "%s", decide->decision->diag.text)};
     struct run run;
@@ -159,6 +181,8 @@ static enum pawl_error refusal_note(struct decide *decide, const struct errand *
     TRY(error);
     TRY(wf_journal(decide, &run, &event));
     TRY(wf_journal_write(decide, &run));
+    if (decide->context->level >= LEVEL_KEPT_STARTS)
+        TRY(unstarted_list(decide, &run, errand));
     return wf_header_put(decide, run.id, &run.row, false);
 }
 

@@ -4,16 +4,22 @@
  * interval it goes on as it was.
  * 2. Each time, and each event, has a workflow id and a request id of its own: nothing begins twice
  * for it.
- * 3. What was missed is counted, and begun only by a backfill.
+ * 3. Without `catchUp`, the newest time starts however late it is. After more than an hour its run
+ * is held, because the cluster may have been restored from a backup that is older than an earlier
+ * run for that time. A time waits for a quota until the next one is due. What was missed is
+ * counted, and begun only by a backfill.
  * 4. A client can give a definition further schedules, each with a key. Such a row has its own
  * settings, and looks up the latest release at each start, so a deployment touches none of them.
  */
 #include "workflow/run/commands/schedule.h"
 
 #include "proto/base/utf8.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/version.h"
+#include "workflow/rows/find.h"
+#include "workflow/run/control/control.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -23,9 +29,12 @@
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/cache.h"
+#include "workflow/run/eval/evaluate.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/schedule_events.h"
 #include "workflow/run/events/topics.h"
+#include "workflow/run/execute/start.h"
+#include "workflow/run/warnings/held_start.h"
 #include "workflow/time/time.h"
 
 enum {
@@ -34,12 +43,15 @@ enum {
     SETTINGS_BYTES_MAX = 16 << 10, /* every start rewrites them with the row */
 };
 
+static constexpr uint64_t UNHELD_LATE_US_MAX = (uint64_t)3600 * 1000 * 1000;
+
 /* One in use: its row, and what its definition says. */
 struct plan {
     struct schedule_place place;
     struct schedule_row row;
     const struct schedule *schedule;
     struct zone zone;
+    struct id128 superseded; /* the held run that this decision cancels; may be none */
 };
 
 /* ---- its definition ---- */
@@ -89,7 +101,7 @@ static enum pawl_error plan_get(struct decide *decide, const struct schedule_pla
                                 struct plan *plan)
 {
     const struct definition *definition;
-    plan->place = *place;
+    *plan = (struct plan){.place = *place};
     TRY(wf_schedule_get(decide, place, &plan->row));
     if (schedule_has_key(place))
         return settings_apply(decide, plan);
@@ -198,12 +210,14 @@ static enum pawl_error served_add(struct decide *decide, struct plan *plan, uint
 
 /* ---- beginning runs ---- */
 
+enum occasion { WHEN_DUE, WHEN_LATE, WHEN_BACKFILLED, WHEN_TRIGGERED };
+
 /* What a run begins for, and what that makes of it. */
 struct beginning {
     struct bytes cause; /* of one schedule no two have the same */
     struct bytes workflow_id, input;
     uint64_t event_index;
-    uint8_t on_reuse;
+    enum occasion occasion;
 };
 
 /* Makes `run` the newest run. With `overlap: skip`, older open runs keep blocking the schedule. */
@@ -221,18 +235,24 @@ static enum pawl_error newest_set(struct decide *decide, struct plan *plan, stru
 static enum pawl_error run_begin(struct decide *decide, struct plan *plan,
                                  const struct beginning *beginning, enum pawl_error *refusal_out)
 {
+    const uint8_t on_reuse =
+        beginning->occasion == WHEN_BACKFILLED ? ON_REUSE_REJECT : ON_REUSE_ALLOW;
     const struct command start = {.kind = CMD_START,
                                   .request = wf_schedule_request(plan->row.id, beginning->cause),
                                   .is_scheduled = true,
+                                  .is_late = beginning->occasion == WHEN_LATE,
                                   .event_index = beginning->event_index,
                                   .start = {.namespace_name = plan->place.namespace_name,
                                             .definition = schedule_definition(&plan->place),
                                             .version = plan->row.version,
                                             .workflow_id = beginning->workflow_id,
                                             .input = beginning->input,
-                                            .on_reuse = beginning->on_reuse}};
+                                            .on_reuse = on_reuse}};
     const size_t change_count = decide->changes.count;
-    TRY(wf_decide_if_allowed(decide, &start, wf_start, refusal_out));
+    if (beginning->occasion == WHEN_TRIGGERED) /* any error is the answer to the trigger */
+        *refusal_out = wf_decide_instead(decide, &start, wf_start_triggered);
+    else
+        TRY(wf_decide_if_allowed(decide, &start, wf_start, refusal_out));
     if (*refusal_out == PAWL_OK && decide->changes.count == change_count)
         *refusal_out = diag_fail(&decide->decision->diag, PAWL_E_EXISTS,
                                  "a run already started at this timestamp; nothing was changed");
@@ -245,7 +265,7 @@ static enum pawl_error run_begin(struct decide *decide, struct plan *plan,
 
 /* Called after the moment that it is for. */
 static enum pawl_error run_begin_at(struct decide *decide, struct plan *plan, uint64_t at_us,
-                                    uint8_t on_reuse, enum pawl_error *refusal_out)
+                                    enum occasion occasion, enum pawl_error *refusal_out)
 {
     char at[25];
     uint8_t cause[8];
@@ -256,7 +276,7 @@ static enum pawl_error run_begin_at(struct decide *decide, struct plan *plan, ui
                                             wf_text(decide, "%.*s@%s", (int)plan->place.name.size,
                                                     (const char *)plan->place.name.data, at),
                                         .input = plan->schedule->input,
-                                        .on_reuse = on_reuse};
+                                        .occasion = occasion};
     return run_begin(decide, plan, &beginning, refusal_out);
 }
 
@@ -276,33 +296,171 @@ static enum pawl_error missed_count(struct decide *decide, struct plan *plan,
     return refusal == PAWL_E_QUOTA ? wf_quota_miss(decide, plan->place.namespace_name) : PAWL_OK;
 }
 
-/* The time has come. What is due much later than it should be is passed over, at once. */
-static enum pawl_error time_take(struct decide *decide, struct plan *plan, uint64_t due_us)
+/* ---- times that have come ---- */
+
+static bool starts_newest(const struct decide *decide, const struct plan *plan)
+{
+    return !plan->schedule->has_catch_up && plan->schedule->kind != SCHEDULE_AFTER &&
+           decide->context->level >= LEVEL_KEPT_STARTS;
+}
+
+/* Returns the moment before which all times from `due_us` on are omitted. */
+static uint64_t oldest_find(const struct decide *decide, const struct plan *plan, uint64_t due_us)
 {
     const uint64_t now_us = decide->context->now_us, late_us = plan->schedule->late_us;
     const uint64_t oldest_us = now_us > late_us ? now_us - late_us : 0;
-    const bool is_after = plan->schedule->kind == SCHEDULE_AFTER;
-    const bool is_late = !is_after && due_us < oldest_us;
-    enum pawl_error refusal = PAWL_E_NOT_READY;
-    bool is_open = false;
+    if (due_us >= oldest_us || !starts_newest(decide, plan))
+        return oldest_us;
+
+    const uint64_t newest_us =
+        schedule_newest_us(plan->schedule, &plan->zone, plan->row.begun_us, due_us, now_us);
+    return newest_us > oldest_us ? oldest_us : newest_us - 1;
+}
+
+/* Returns the moment at which a time stops waiting for a quota. */
+static uint64_t deferral_end_us(const struct plan *plan, uint64_t due_us)
+{
+    const uint64_t following_us = next_us(plan, due_us);
+    const uint64_t end_us =
+        plan->schedule->has_catch_up ? due_us + plan->schedule->late_us : UINT64_MAX;
+    return following_us != 0 && following_us < end_us ? following_us : end_us;
+}
+
+/* Sets `deferred_us`, unless the next attempt would come too late. */
+static enum pawl_error time_defer(struct decide *decide, struct plan *plan, uint64_t due_us)
+{
+    const struct timer_row timer = {
+        .kind = TIMER_SCHEDULE,
+        .errand = {.namespace_name = plan->place.namespace_name, .type = plan->place.name}};
+    const uint64_t end_us = deferral_end_us(plan, due_us);
+    uint64_t again_us;
+    TRY(wf_quota_wait(decide, plan->place.namespace_name, end_us, &again_us));
+    if (again_us >= end_us)
+        return PAWL_OK;
+
+    plan->row.deferred_us = due_us;
+    return changes_put_row(&decide->changes, TABLE_TIMER,
+                           key_timer(decide->arena, again_us, plan->row.id, SCHEDULE_QUOTA_TIMER),
+                           &schema_timer_row, &timer, false);
+}
+
+/* Sets `superseded` if the run of the previous time is still held for being late. */
+static enum pawl_error superseded_find(struct decide *decide, struct plan *plan)
+{
+    const struct id128 id = plan->row.late_run;
+    struct run_row row;
+    bool is_held = false;
+    if (id128_is_none(id) || plan->row.is_paused)
+        return PAWL_OK;
+
+    const enum pawl_error error = find_header(&decide->changes, id, &row);
+    if (error != PAWL_E_NOT_FOUND)
+        TRY(error);
+
+    /* A command for a quarantined run would be parked, and the schedule's timer with it. */
+    if (error == PAWL_OK && run_status_is_open(row.status) && !row.is_quarantined &&
+        !wf_version_is_quarantined(decide, &row))
+        TRY(wf_start_is_held_late(decide, &row, &is_held));
+    plan->superseded = is_held ? id : (struct id128){{0}};
+    plan->row.late_run = (struct id128){{0}};
+    return PAWL_OK;
+}
+
+/* The end of that run reads the schedule's row, so the row must have been put. */
+static enum pawl_error superseded_cancel(struct decide *decide, const struct plan *plan)
+{
+    const struct command *timer = decide->command;
+    const struct command cancel = {
+        .kind = CMD_CONTROL,
+        .control = {.act = CONTROL_CANCEL,
+                    .run = plan->superseded,
+                    .namespace_name = plan->place.namespace_name,
+                    .reason = BYTES_LITERAL("the next scheduled time has come")}};
+    struct run run;
+    TRY(wf_run_load(decide, plan->superseded, &run));
+
+    decide->command = &cancel;
+    const enum pawl_error error = wf_control_carry_out(decide, &run);
+    decide->command = timer;
+    return error;
+}
+
+static enum pawl_error overlap_find(struct decide *decide, const struct plan *plan,
+                                    bool *overlaps_out)
+{
+    struct list open = {NULL, 0};
     if (plan->schedule->skips)
-        TRY(wf_schedule_is_running(decide, &plan->row, &is_open));
-    if (!plan->row.is_paused && !is_open && !is_late)
-        TRY(run_begin_at(decide, plan, due_us, ON_REUSE_ALLOW, &refusal));
-    const uint64_t further_count =
-        is_late
-            ? schedule_count(plan->schedule, &plan->zone, plan->row.begun_us, due_us, oldest_us + 1)
-            : 0;
-    TRY(missed_count(decide, plan, refusal, 1 + further_count, is_open && !is_late));
-    if (refusal == PAWL_OK && !is_after)
-        TRY(served_add(decide, plan, due_us));
-    if (!is_after)
-        return wf_schedule_arm(decide, &plan->place, &plan->row,
-                               next_us(plan, due_us > oldest_us ? due_us : oldest_us));
-    /* If it does not run it has ended already, or did not begin. */
+        TRY(wf_schedule_open_runs(decide, &plan->row, &open));
+
+    const struct id128 *runs = open.elements;
+    *overlaps_out = false;
+    for (size_t i = 0; i < open.count; i++)
+        *overlaps_out |= !id128_equal(runs[i], plan->superseded);
+    return PAWL_OK;
+}
+
+/* Starts the run of a time, lets the time wait for a quota, or counts it as missed. */
+static enum pawl_error time_serve(struct decide *decide, struct plan *plan, uint64_t due_us)
+{
+    const bool is_held =
+        starts_newest(decide, plan) && decide->context->now_us > due_us + UNHELD_LATE_US_MAX;
+    enum pawl_error refusal = PAWL_E_NOT_READY;
+    bool overlaps;
+    TRY(overlap_find(decide, plan, &overlaps));
+    if (!plan->row.is_paused && !overlaps)
+        TRY(run_begin_at(decide, plan, due_us, is_held ? WHEN_LATE : WHEN_DUE, &refusal));
+
+    if (refusal == PAWL_E_QUOTA && decide->context->level >= LEVEL_KEPT_STARTS)
+        TRY(time_defer(decide, plan, due_us));
+    if (refusal != PAWL_OK)
+        return plan->row.deferred_us != 0 ? PAWL_OK
+                                          : missed_count(decide, plan, refusal, 1, overlaps);
+
+    if (is_held)
+        plan->row.late_run = plan->row.last_run;
+    return plan->schedule->kind != SCHEDULE_AFTER ? served_add(decide, plan, due_us) : PAWL_OK;
+}
+
+/* With `after`, the next time follows the end of the run, or the time that has had none. */
+static enum pawl_error after_arm(struct decide *decide, struct plan *plan)
+{
+    bool is_open;
     TRY(wf_schedule_is_running(decide, &plan->row, &is_open));
     return wf_schedule_arm(decide, &plan->place, &plan->row,
-                           is_open ? 0 : now_us + plan->row.interval_us);
+                           is_open ? 0 : decide->context->now_us + plan->row.interval_us);
+}
+
+/* The time has come. What is due much later than it should be is passed over, at once. */
+static enum pawl_error time_take(struct decide *decide, struct plan *plan, uint64_t due_us)
+{
+    const bool is_after = plan->schedule->kind == SCHEDULE_AFTER;
+    const uint64_t oldest_us = is_after ? 0 : oldest_find(decide, plan, due_us);
+
+    plan->row.missed_count += plan->row.deferred_us != 0; /* it has not found room in time */
+    plan->row.deferred_us = 0;
+    if (due_us < oldest_us) {
+        const uint64_t further_count =
+            schedule_count(plan->schedule, &plan->zone, plan->row.begun_us, due_us, oldest_us + 1);
+        TRY(missed_count(decide, plan, PAWL_E_NOT_READY, 1 + further_count, false));
+        return wf_schedule_arm(decide, &plan->place, &plan->row, next_us(plan, oldest_us));
+    }
+
+    TRY(superseded_find(decide, plan));
+    TRY(time_serve(decide, plan, due_us));
+    return is_after ? after_arm(decide, plan)
+                    : wf_schedule_arm(decide, &plan->place, &plan->row, next_us(plan, due_us));
+}
+
+static enum pawl_error deferred_take(struct decide *decide, struct plan *plan)
+{
+    const uint64_t due_us = plan->row.deferred_us;
+    plan->row.deferred_us = 0;
+    if (plan->schedule->kind == SCHEDULE_ON || /* a release has replaced the timetable */
+        decide->context->now_us >= deferral_end_us(plan, due_us))
+        return missed_count(decide, plan, PAWL_E_NOT_READY, 1, false);
+
+    TRY(time_serve(decide, plan, due_us));
+    return plan->schedule->kind == SCHEDULE_AFTER ? after_arm(decide, plan) : PAWL_OK;
 }
 
 /* ---- events ---- */
@@ -435,7 +593,7 @@ static enum pawl_error fill_on(struct decide *decide, struct plan *plan)
     plan->row.is_fill_blocked = is_open;
     if (is_open)
         return PAWL_OK;
-    TRY(run_begin_at(decide, plan, at_us, ON_REUSE_REJECT, &refusal));
+    TRY(run_begin_at(decide, plan, at_us, WHEN_BACKFILLED, &refusal));
     if (refusal == PAWL_OK)
         TRY(served_add(decide, plan, at_us));
     uint64_t due_us = decide->context->now_us + 1;
@@ -460,7 +618,10 @@ enum pawl_error wf_schedule_due(struct decide *decide, const struct errand *what
         TRY(time_take(decide, &plan, due_us));
     if (number == SCHEDULE_FILL_TIMER)
         TRY(fill_on(decide, &plan));
-    return wf_schedule_put(decide, &place, &plan.row);
+    if (number == SCHEDULE_QUOTA_TIMER && plan.row.deferred_us != 0)
+        TRY(deferred_take(decide, &plan));
+    TRY(wf_schedule_put(decide, &place, &plan.row));
+    return id128_is_none(plan.superseded) ? PAWL_OK : superseded_cancel(decide, &plan);
 }
 
 /* ---- what a person asks ---- */
@@ -516,7 +677,7 @@ static enum pawl_error trigger(struct decide *decide, struct plan *plan, bool re
                          "started; trigger it again when that run has finished",
                          run);
     }
-    TRY(run_begin_at(decide, plan, decide->begun_us, ON_REUSE_ALLOW, &refusal));
+    TRY(run_begin_at(decide, plan, decide->begun_us, WHEN_TRIGGERED, &refusal));
     return refusal;
 }
 
@@ -553,6 +714,19 @@ static enum pawl_error set_check(struct decide *decide, const struct schedule_pl
     return PAWL_OK;
 }
 
+/* Only now is there a caller to whom an invalid input can go back. */
+static enum pawl_error input_check(struct decide *decide, const struct plan *plan)
+{
+    struct run run = {.row = {.namespace_name = plan->place.namespace_name,
+                              .definition = schedule_definition(&plan->place),
+                              .version = plan->row.version}};
+    TRY(wf_run_define(decide, &run));
+
+    const enum pawl_error error = wf_schema_hold(
+        decide, &run, run.definition->tasks[0]->input_schema, plan->schedule->input, "input");
+    return error == PAWL_E_EXPRESSION ? wf_input_reject(decide, "nothing was changed") : error;
+}
+
 /* `plan->schedule` is NULL if the schedule is new. A pause, the counters and open runs remain. */
 static enum pawl_error settings_set(struct decide *decide, struct plan *plan)
 {
@@ -564,6 +738,7 @@ static enum pawl_error settings_set(struct decide *decide, struct plan *plan)
     plan->row.zone = bytes_of(NULL, 0); /* or an unknown zone would get the previous rule */
     TRY(settings_apply(decide, plan));
     TRY(wf_quota_payload(decide, plan->place.namespace_name, "the input", plan->schedule->input));
+    TRY(input_check(decide, plan));
 
     /* A program that sets its schedules whenever it starts must not postpone them. */
     if (before != NULL && bytes_equal(before->text, plan->schedule->text) &&

@@ -191,7 +191,7 @@ static enum pawl_error new_run_signal(struct decide *decide, struct bytes event,
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(SIGNAL_NOT_CONSUMED),
                          "the new run would complete before it consumes the signal; nothing was "
                          "changed");
-    return PAWL_OK;
+    return wf_start_input_check(decide, run);
 }
 
 /* Checks that the run can pass the signals on, which it does in one decision. */

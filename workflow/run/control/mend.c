@@ -238,12 +238,12 @@ static enum pawl_error policy_renew(struct decide *decide, struct run *run, stru
 /* The failed task gets its timeout again, and every policy around it all of its attempts. */
 static enum pawl_error halted_retry(struct decide *decide, struct run *run, struct token *token)
 {
-    struct task_frame *top = wf_token_top(token);
+    struct task_frame *top = token->frame_count > 0 ? wf_token_top(token) : NULL;
     wf_token_unhalt(token);
     for (uint32_t i = 1; i < token->frame_count; i++)
         TRY(policy_renew(decide, run, token, i));
     if (branch_place(&token->row) == BRANCH_CALLING ||
-        (top->timeout_us != 0 && top->timeout_timer == 0)) {
+        (top != NULL && top->timeout_us != 0 && top->timeout_timer == 0)) {
         const enum pawl_error error = wf_limits_renew(decide, run, token, top);
         TRY(error == PAWL_E_EXPRESSION ? wf_refuse_fault(decide, "cannot restart the timeout")
                                        : error);
@@ -545,9 +545,10 @@ static bool is_kept_back(const struct run *run, const struct token *token)
            (task->compensation != NULL || task->awaits_child || task->is_committing_step);
 }
 
+/* The workflow itself, which has no frame around it, cannot be skipped. */
 static bool has_failed_to_start(const struct token *token)
 {
-    return wf_token_state(token).tag == BRANCH_FAILED &&
+    return wf_token_state(token).tag == BRANCH_FAILED && token->frame_count > 0 &&
            branch_parked_move(&token->row) == MOVE_ENTER;
 }
 

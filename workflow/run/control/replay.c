@@ -31,6 +31,7 @@
 #include "workflow/run/repair/items.h"
 #include "workflow/run/repetition/writes.h"
 #include "workflow/run/throttle/id_queue.h"
+#include "workflow/run/warnings/held_start.h"
 
 /* Something that came from outside. */
 struct lived {
@@ -446,6 +447,7 @@ static enum pawl_error start_again(struct replay *replay, const struct lived *li
     replay->command = *start;
     replay->command.start.input = lived->event->value;
     TRY(wf_run_enter(replay->decide, replay->run));
+    TRY(wf_start_holds_recall(replay->decide, replay->run));
     if (event + 1 < lived->record_end && event[1].kind == EV_WORKFLOW_QUEUED) {
         TRY(wf_id_queue_hold(replay->decide, replay->run));
         event++;

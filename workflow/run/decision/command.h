@@ -90,6 +90,8 @@ struct command {
     struct parent parent; /* CMD_START, a retry of a child: the run that wants it */
     uint64_t event_index; /* CMD_START: the log entry of the event that starts it; 0: none does */
     bool is_scheduled;    /* CMD_START: nobody asks for it, it is time */
+    bool is_late;         /* likewise, but so late that an operator decides whether it runs */
+    bool is_scenario;     /* CMD_START: an invalid input fails the run, which a test can expect */
     bool leaves_undos;    /* CMD_STEP_REPORT, of a child: what it has done can be undone */
     bool leaves_work;     /* likewise: some of it cannot be compensated */
     bool has_committed;   /* likewise: a commit has made some of it final */

@@ -125,16 +125,19 @@ static enum pawl_error pairs_write(struct decide *decide, struct run *run,
     for (uint32_t i = 0; i < pairs->count; i++) {
         pack_string(decide->scratch, pairs->at[i].name);
         value_pack(decide->scratch, &pairs->at[i].value);
-        TRY(changes_put_new(&decide->changes, TABLE_SEARCH,
-                            key_search(decide->arena, run->row.namespace_name, pairs->at[i].name,
-                                       &pairs->at[i].value, &run->id),
-                            bytes_of("", 0)));
     }
     TRY(wf_scratch_take(decide, begin, &map));
     if (map.size > ATTRIBUTES_BYTES_MAX)
         return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
                          "the attributes of a workflow can have at most %d bytes together",
                          ATTRIBUTES_BYTES_MAX);
+
+    /* Only now, because a run without a caller starts despite that error. */
+    for (uint32_t i = 0; i < pairs->count; i++)
+        TRY(changes_put_new(&decide->changes, TABLE_SEARCH,
+                            key_search(decide->arena, run->row.namespace_name, pairs->at[i].name,
+                                       &pairs->at[i].value, &run->id),
+                            bytes_of("", 0)));
     run->row.has_attributes = true;
     return changes_put_new(&decide->changes, TABLE_ATTRIBUTES, key_run(decide->arena, run->id),
                            map);

@@ -70,6 +70,7 @@ struct run {
     uint32_t renewed_count, outdated_count; /* pending compensations, after a migration */
     uint64_t queued_us; /* since when the step that it dispatches had waited; 0: it had not */
     bool is_new;
+    bool has_caller;       /* a client waits for the answer to its start, in this decision */
     bool is_unchecked;     /* its data was too complex for the check of this migration */
     bool is_reopened;      /* it had failed before this decision */
     bool is_in_batch;      /* the command is one of many */

@@ -6,7 +6,7 @@
 #include "workflow/run/eval/run.h"
 
 /* Numbers in the keys of its timers. */
-enum { SCHEDULE_TIMER = 1, SCHEDULE_FILL_TIMER = 2 };
+enum { SCHEDULE_TIMER = 1, SCHEDULE_FILL_TIMER = 2, SCHEDULE_QUOTA_TIMER = 3 };
 /* What a workflow ID has after the name of its schedule. */
 enum { SCHEDULE_SUFFIX_BYTES = sizeof "@2026-01-01T00:00:00.000Z" - 1 };
 

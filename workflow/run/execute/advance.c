@@ -500,7 +500,7 @@ static enum pawl_error move_fail(struct decide *decide, struct run *run, struct 
     return wf_fault_raise(decide, run, token);
 }
 
-/* No incident can stop a token before the workflow has its frame, so those doubts wait. */
+/* No doubt can stop a token before the workflow has its frame, so those doubts wait. */
 static enum pawl_error workflow_enter(struct decide *decide, struct run *run, struct token *token)
 {
     struct doubts doubts = {NULL, 0};
@@ -518,7 +518,8 @@ static bool leaves_fork(const struct run *run, const struct token *token)
 
 static enum pawl_error move_watch(struct decide *decide, struct run *run, struct token *token)
 {
-    if (token->row.doubts.size > 0 && !leaves_fork(run, token)) { /* a race ends first */
+    if (token->row.doubts.size > 0 && token->frame_count > 0 &&
+        !leaves_fork(run, token)) { /* a race ends first */
         TRY(wf_doubts_raise_kept(decide, run, token, token->row.doubts));
         token->row.doubts.size = 0;
     }

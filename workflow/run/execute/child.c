@@ -287,6 +287,7 @@ enum pawl_error wf_child_start(struct decide *decide, struct run *run, const str
     errand.type = type;
     errand.value = input;
     errand.child_id = chosen_id(run, token);
+    errand.task = wf_run_task(run, wf_token_top(token))->pointer;
     return run->reliving != NULL
                ? PAWL_OK
                : errand_send_at(decide, run, link_due_us(decide, run, links), *child_out, &errand);

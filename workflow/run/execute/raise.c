@@ -33,6 +33,7 @@
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/warnings/held_start.h"
 
 /* An exit is an error that a definition raises to leave a `try` that names its type. */
 static bool is_exit(const struct decide *decide, const struct run *run, const struct token *token)
@@ -240,8 +241,12 @@ enum pawl_error wf_fault_raise(struct decide *decide, struct run *run, struct to
 {
     const uint32_t depth = token->frame_count - 1;
     struct fault_plan plan;
-    decide->fault.is_deliberate |= token->move.kind == MOVE_ENTER && token->move.task == 0;
+    const bool is_at_start = token->move.kind == MOVE_ENTER && token->move.task == 0;
+    decide->fault.is_deliberate |= is_at_start;
     TRY(fault_note(decide, run, token));
+    if (is_at_start && wf_start_is_unattended(decide, run))
+        return wf_halt_with_incident(decide, run, token, problem_reason(&decide->fault.problem));
+
     TRY(wf_fault_plan(decide, run, token, ERROR_OF_TASK, depth, &plan));
     if (plan.verdict == CATCH_HANDLES && !has_pausing_try(run, token))
         TRY(wf_effect_caught(decide, run, token));

@@ -16,6 +16,7 @@
 #include "workflow/run/decision/request.h"
 #include "workflow/run/eval/attributes.h"
 #include "workflow/run/eval/cache.h"
+#include "workflow/run/eval/evaluate.h"
 #include "workflow/run/eval/priority.h"
 #include "workflow/run/eval/starter.h"
 #include "workflow/run/events/signal_ids.h"
@@ -25,6 +26,7 @@
 #include "workflow/run/slots/slots.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/throttle/id_queue.h"
+#include "workflow/run/warnings/held_start.h"
 
 static const struct msg_start *start_of(const struct decide *decide)
 {
@@ -172,8 +174,8 @@ static enum pawl_error answer_keep(struct decide *decide, struct id128 run,
     return wf_request_keep(decide, &request);
 }
 
-/* Adds `status` and `fault` to the answer of a start whose run has already failed, usually on its
- * input schema. The request row keeps that answer for retries. */
+/* Adds `status` and `fault` to the answer of a start whose run has already failed. The request
+ * row keeps that answer for retries. */
 static enum pawl_error answer_add_fault(struct decide *decide, struct run *run)
 {
     enum { FAULT_BYTES_MAX = 8192 };
@@ -220,6 +222,28 @@ static enum pawl_error exists_fail(struct decide *decide, const struct target *t
                      (const char *)target->workflow_id.data, why, text);
 }
 
+/* Callers take EXISTS and CONFLICT for "already started", and would drop new work that has an old
+ * ID. A start that queues or terminates is meant to follow another run. */
+static enum pawl_error unstated_reuse_check(struct decide *decide, const struct target *target)
+{
+    const struct msg_start *start = start_of(decide);
+    const char *status = run_status_name(target->before_status);
+    char run[37];
+    if (!start->is_reuse_unstated || start->on_conflict == ON_CONFLICT_QUEUE ||
+        start->on_conflict == ON_CONFLICT_TERMINATE)
+        return PAWL_OK;
+
+    id128_format(target->before, run);
+    return wf_reject(decide, PAWL_E_INVALID,
+                     REASON_WITH(decide->arena, REUSE_NOT_STATED,
+                                 named_text("workflowId", target->workflow_id),
+                                 named_string("run", run), named_string("status", status)),
+                     "the workflow '%.*s' has already finished (%s): run %s; nothing was started; "
+                     "use a new ID, or set the reuse policy to 'allow' to run it again or to "
+                     "'reject' to treat this start as a duplicate",
+                     TEXT_OF(target->workflow_id), status, run);
+}
+
 static enum pawl_error before_terminate(struct decide *decide, struct id128 id)
 {
     struct run run;
@@ -248,7 +272,7 @@ static enum pawl_error before_resolve(struct decide *decide, struct target *targ
             return exists_fail(decide, target, "was used before");
         if (start->on_reuse == ON_REUSE_ALLOW_IF_FAILED && target->before_status == RUN_COMPLETED)
             return exists_fail(decide, target, "has completed before");
-        return PAWL_OK;
+        return unstated_reuse_check(decide, target);
     }
     if (start->on_conflict == ON_CONFLICT_TERMINATE)
         return before_terminate(decide, target->before);
@@ -341,6 +365,8 @@ static enum pawl_error run_make(struct decide *decide, const struct target *targ
         .takes_answers = true,
         .is_scheduled = decide->command->is_scheduled,
     };
+    run->has_caller =
+        !run->row.is_scheduled && id128_is_none(run->row.parent.run) && !target->is_successor;
     TRY(wf_run_begin(decide, run));
     TRY(wf_run_define(decide, run));
     TRY(wf_starter_record(decide, run));
@@ -375,13 +401,29 @@ static enum pawl_error run_name(struct decide *decide, const struct target *targ
                            &schema_workflow_row, &row, id128_is_none(target->before));
 }
 
+/* `error` is that of computing the setting from the input. */
+static enum pawl_error setting_check(struct decide *decide, struct run *run, const char *setting,
+                                     enum pawl_error error)
+{
+    if (error != PAWL_E_INVALID && error != PAWL_E_LIMIT)
+        return error;
+    if (run->reliving != NULL) /* the original has started without it */
+        return PAWL_OK;
+    if (!wf_start_is_unattended(decide, run))
+        return error;
+    return wf_start_hold(
+        decide, run, (struct doubt){.check = DOUBT_UNFIT_INPUT, .argument = bytes_string(setting)});
+}
+
 enum pawl_error wf_run_enter(struct decide *decide, struct run *run)
 {
     struct bytes input = start_of(decide)->input.size > 0 ? start_of(decide)->input : value_null;
     TRY(wf_value_receive(decide, run, input, &run->row.input));
     TRY(wf_search_begin(decide));
-    TRY(wf_attributes_give(decide, run, input, start_of(decide)->attributes));
-    TRY(wf_priority_give(decide, run, input, start_of(decide)->priority));
+    TRY(setting_check(decide, run, "attributes",
+                      wf_attributes_give(decide, run, input, start_of(decide)->attributes)));
+    TRY(setting_check(decide, run, "priority",
+                      wf_priority_give(decide, run, input, start_of(decide)->priority)));
     struct journal_event event = {.kind = EV_WORKFLOW_STARTED,
                                   .by = run->row.started_by,
                                   .value_number = run->row.input,
@@ -522,7 +564,55 @@ enum pawl_error wf_run_succeed(struct decide *decide, const struct succession *s
     return wf_slot_inherit(decide, run, &succession->slot, succession->continued != NULL);
 }
 
-enum pawl_error wf_start(struct decide *decide)
+/* ---- an invalid input ---- */
+
+enum pawl_error wf_input_reject(struct decide *decide, const char *outcome)
+{
+    const struct bytes detail = utf8_cut(problem_reason(&decide->fault.problem), 400);
+    if (reason_is(decide->fault.reason, REASON_SCHEMA_MISMATCH))
+        return wf_reject(decide, PAWL_E_INVALID, decide->fault.reason, "%.*s; %s", TEXT_OF(detail),
+                         outcome);
+    return wf_reject(decide, PAWL_E_INVALID,
+                     REASON_WITH(decide->arena, WOULD_FAIL, named_flag("failsSchema", false)),
+                     "the workflow cannot start with this input: %.*s; %s", TEXT_OF(detail),
+                     outcome);
+}
+
+/* Evaluates what the workflow will make of its input when it is entered, and keeps nothing. */
+static enum pawl_error input_try(struct decide *decide, struct run *run)
+{
+    const struct task *workflow = run->definition->tasks[0];
+    struct task_frame frame = {
+        .raw_input = run->row.input, .input = run->row.input, .started_us = decide->begun_us};
+    struct place place = {.token = run->tokens, .frame = &frame};
+    struct bytes transformed;
+    TRY(wf_value_get(decide, run, run->row.input, &place.dot));
+
+    decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+    TRY(wf_schema_hold(decide, run, workflow->input_schema, place.dot, "input"));
+    return workflow->input_from != NULL
+               ? wf_render(decide, run, &place, workflow->input_from, &transformed)
+               : PAWL_OK;
+}
+
+enum pawl_error wf_start_input_check(struct decide *decide, struct run *run)
+{
+    const struct token_row *failed = run->failed.elements;
+    if (!run->has_caller || decide->command->is_scenario)
+        return PAWL_OK;
+    if (run->definition->is_standard) /* the specification wants a failed run */
+        return PAWL_OK;
+
+    /* Without a frame, the workflow has failed to be entered, or will be entered later. */
+    enum pawl_error error = PAWL_OK;
+    if (run->failed.count > 0 && run->row.status == RUN_FAULTED && failed[0].frames.count == 0)
+        error = PAWL_E_EXPRESSION;
+    else if (run->tokens != NULL && run->tokens->frame_count == 0)
+        error = input_try(decide, run);
+    return error == PAWL_E_EXPRESSION ? wf_input_reject(decide, "nothing was started") : error;
+}
+
+static enum pawl_error start_decide(struct decide *decide, bool is_triggered)
 {
     struct target target;
     struct request_row request;
@@ -540,6 +630,7 @@ enum pawl_error wf_start(struct decide *decide)
         return PAWL_OK;
     TRY(version_find(decide, &target));
     TRY(run_make(decide, &target, &run));
+    run.has_caller |= is_triggered;
     TRY(answer_keep(decide, run.id, &target, false));
     if (!target.is_queued)
         TRY(run_name(decide, &target, &run));
@@ -549,8 +640,21 @@ enum pawl_error wf_start(struct decide *decide)
     TRY(wf_slot_claim(decide, &run));
     if (target.may_inherit)
         TRY(wf_initial_signals_inherit(decide, target.before, &run));
+    if (decide->command->is_late)
+        TRY(wf_start_hold(decide, &run, (struct doubt){.check = DOUBT_LATE_START}));
     TRY(wf_advance(decide, &run));
-    if (run.row.status == RUN_FAULTED && !run.row.is_scheduled && id128_is_none(run.row.parent.run))
+    TRY(wf_start_input_check(decide, &run));
+    if (run.row.status == RUN_FAULTED && run.has_caller)
         TRY(answer_add_fault(decide, &run));
     return wf_run_finish(decide, &run);
+}
+
+enum pawl_error wf_start(struct decide *decide)
+{
+    return start_decide(decide, false);
+}
+
+enum pawl_error wf_start_triggered(struct decide *decide)
+{
+    return start_decide(decide, true);
 }

@@ -15,6 +15,14 @@ MUST_USE enum pawl_error wf_run_enter(struct decide *decide, struct run *run);
 MUST_USE enum pawl_error wf_run_succeed(struct decide *decide, const struct succession *succession,
                                         struct run *run);
 
+/* Like wf_start, for a scheduled run that a client has asked for, and so has a caller. */
+MUST_USE enum pawl_error wf_start_triggered(struct decide *decide);
+/* Returns PAWL_E_INVALID if the input keeps a client's new run from beginning, now or when its turn
+ * comes. The run has made its first moves. */
+MUST_USE enum pawl_error wf_start_input_check(struct decide *decide, struct run *run);
+/* Returns PAWL_E_INVALID for decide->fault, which an input has caused. */
+enum pawl_error wf_input_reject(struct decide *decide, const char *outcome);
+
 /* Gives a signal with start to a run before its first task. The history record must be that of
  * the start, where a replay looks for the signal. `sent` names the sender; it is NULL for a signal
  * that another run passes on. */

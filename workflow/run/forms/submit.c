@@ -52,11 +52,7 @@ static enum pawl_error input_check(struct decide *decide, const struct run *run,
 {
     const enum pawl_error error =
         wf_schema_hold(decide, run, schema, decide->command->start.input, "input");
-    if (error != PAWL_E_EXPRESSION)
-        return error;
-    const struct bytes detail = decide->fault.problem.detail;
-    return wf_reject(decide, PAWL_E_INVALID, decide->fault.reason, "%.*s; nothing was submitted",
-                     (int)detail.size, (const char *)detail.data);
+    return error == PAWL_E_EXPRESSION ? wf_input_reject(decide, "nothing was submitted") : error;
 }
 
 /* Keeps `title` unless the definition computes one. A requester cannot correct its errors. */
@@ -131,6 +127,7 @@ static enum pawl_error run_start(struct decide *decide, struct command *filled,
     TRY(wf_run_enter(decide, &run));
     TRY(wf_slot_claim(decide, &run));
     TRY(requester_record(decide, &run));
+    run.has_caller = false; /* the input fits the form, so any other error needs an operator */
     TRY(wf_advance(decide, &run));
     *run_out = run.id;
     return wf_run_finish(decide, &run);

@@ -93,10 +93,11 @@ enum pawl_error wf_halt_with_fault(struct decide *decide, struct run *run, struc
 /* The frame keeps `timeout_us`, from which a retry derives the duration. */
 enum pawl_error wf_halt_timeout_stop(struct decide *decide, struct run *run, struct token *token)
 {
-    struct task_frame *frame = wf_token_top(token);
-    uint64_t due_us = frame->timeout_us;
     if (branch_parked_move(&token->row) == MOVE_ENTER)
         return PAWL_OK;
+
+    struct task_frame *frame = wf_token_top(token);
+    uint64_t due_us = frame->timeout_us;
     for (const struct token *other = run->tokens; other != NULL; other = other->next)
         if (other != token && wf_frames_shared(token, other) == token->frame_count)
             return PAWL_OK;

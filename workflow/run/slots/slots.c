@@ -12,6 +12,7 @@
 #include "workflow/run/eval/ask.h"
 #include "workflow/run/slots/lanes.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/warnings/held_start.h"
 
 /* A run and its limit, in one decision. */
 struct claim {
@@ -32,6 +33,12 @@ static enum pawl_error input_reject(struct decide *decide, const struct claim *c
     const struct bytes name = slots_name(claim->slots.type);
     const char *result = "gives another value";
     struct bytes text;
+    if (wf_start_is_unattended(decide, claim->run))
+        return wf_start_hold(decide, claim->run,
+                             (struct doubt){.check = DOUBT_UNFIT_INPUT,
+                                            .expression = utf8_cut(expression, 80),
+                                            .argument = BYTES_LITERAL("runLimit")});
+
     if (value.size == 0)
         result = "fails";
     else if (value_kind_of(value) == VALUE_NULL)
@@ -112,7 +119,9 @@ static enum pawl_error lane_find(struct decide *decide, struct claim *claim, enu
 
     /* A new start has the newest number, for example after the customer has changed plans. */
     TRY(wf_slots_select(&decide->changes, &claim->slots, slot->key));
-    const bool is_newest = rule == INPUT_REQUIRED && !run_is_queued(&claim->run->row);
+    const bool lacks_number = limit->allowed.size > 0 && slot->allowed == 0;
+    const bool is_newest =
+        rule == INPUT_REQUIRED && !lacks_number && !run_is_queued(&claim->run->row);
     if (is_newest || claim->slots.lane.allowed == 0)
         claim->slots.lane.allowed = slot->allowed;
     return PAWL_OK;

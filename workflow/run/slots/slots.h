@@ -12,8 +12,8 @@
 #include "workflow/run/eval/run.h"
 
 /* Gives a run that has just been entered a slot, or holds it before its first task. Returns
- * PAWL_E_INVALID if its input lacks the key or the number, and PAWL_E_CONFLICT if it would wait for
- * an ancestor. */
+ * PAWL_E_INVALID if its input lacks the key or the number, unless that stops the run instead
+ * (warnings/held_start.h). Returns PAWL_E_CONFLICT if it would wait for an ancestor. */
 MUST_USE enum pawl_error wf_slot_claim(struct decide *decide, struct run *run);
 
 /* The same for a successor, which is never rejected. `slot` is that of the run that has just ended.

@@ -27,14 +27,15 @@ export function StartDialog({ namespace, name, version, input, onClose }: StartD
   const fields = fieldsOf(valueAt(definition.data?.definition, 'input', 'schema', 'document'));
   const [edited, setText] = useState<string>();
   const [workflowId, setWorkflowId] = useState('');
-  const [onConflict, setOnConflict] = useState('fail');
+  const [ifTaken, setIfTaken] = useState('fail');
   const denial = useDenial('start', namespace);
   const text = edited ?? stringifyJson(input ?? defaultsOf(fields), 2);
   const body = {
     definition: name,
     version,
     workflowId: workflowId.trim() || undefined,
-    onConflict: workflowId.trim() && onConflict === 'queue' ? ('queue' as const) : undefined,
+    onConflict: workflowId.trim() && ifTaken === 'queue' ? ('queue' as const) : undefined,
+    onReuse: workflowId.trim() && ifTaken === 'reuse' ? ('allow' as const) : undefined,
     input: tryParseJson(text).value,
   };
   return (
@@ -60,9 +61,10 @@ export function StartDialog({ namespace, name, version, input, onClose }: StartD
         />
       </Field>
       {body.workflowId && (
-        <Field label="If a run with this ID is open">
-          <Select value={onConflict} onChange={(event) => setOnConflict(event.target.value)}>
+        <Field label="If a run has this ID">
+          <Select value={ifTaken} onChange={(event) => setIfTaken(event.target.value)}>
             <option value="fail">Do not start</option>
+            <option value="reuse">Start if it has finished</option>
             <option value="queue">Queue behind it</option>
           </Select>
         </Field>

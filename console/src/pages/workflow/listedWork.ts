@@ -14,7 +14,7 @@ export interface WorkGroup {
 
 function kindOf({ note, cause }: Step): WorkKind {
   if (note) return 'note';
-  if (cause === 'dropped' || cause === 'unfinished') return 'unfinished';
+  if (cause === 'dropped' || cause === 'unfinished' || cause === 'unstarted') return 'unfinished';
   return cause ? 'done' : 'inDoubt';
 }
 

@@ -24,9 +24,9 @@ const reserve = step<string, void>('reserve', record, { compensate: release, att
 const charge = step(
   'charge',
   (payment: Step<number>) => {
-    // A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
-    // made from the order's ID, and it charges once.
-    const key = `charge-${payment.workflowId}`;
+    // A step can arrive twice with the same key, so the bank charges once. An order that is
+    // placed again has another key, and is paid again.
+    const key = payment.idempotencyKey;
     payments.set(key, payment.input);
     record(payment);
     return key;

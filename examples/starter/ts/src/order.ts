@@ -9,9 +9,9 @@ function record(step: Step<unknown>): void {
 }
 
 function charge(step: Step<{ amount: number }>): { paymentId: string } {
-  // A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
-  // made from the order's ID, and it charges once.
-  const key = `charge-${step.workflowId}`;
+  // A step can arrive twice with the same key, so the bank charges once. An order that is
+  // placed again has another key, and is paid again.
+  const key = step.idempotencyKey;
   payments.set(key, step.input.amount);
   record(step);
   return { paymentId: key };

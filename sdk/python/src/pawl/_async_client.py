@@ -204,8 +204,8 @@ class AsyncClient:
         """Start a workflow and return a handle for its run.
 
         `on_conflict` applies if a workflow with this `id` is open (default: fail), and `on_reuse`
-        if one has finished (default: allow). Check the handle's `status`: invalid input starts a
-        run that has already failed. A workflow function starts its own version if that is deployed.
+        if one has finished (default: the error `INVALID`, as for an input that does not fit). A
+        workflow function starts its own version if that is deployed.
 
         `baggage` reaches the run's function, steps and children. Encoded, it can have 2,048 bytes.
         """
@@ -742,7 +742,7 @@ class AsyncWorkflow[Output = Any]:
     ) -> T:
         """Like `update`, but start `definition` first if this ID has no open run.
 
-        `on_reuse` applies if a run with this ID has finished, as in `start`.
+        `on_reuse` applies if a run with this ID has finished (default: allow).
         """
         path = f"workflows/{segment(self.id)}/signal-with-start"
         body = _with_start(signal_of(update, data), definition, version, input, on_reuse, baggage)

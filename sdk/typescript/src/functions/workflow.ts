@@ -12,7 +12,7 @@ import { checked, milliseconds, type Reject, type Unsupported } from './values.j
 export type Schedule<Input> = ({ cron: string; timeZone?: string } | { everyMs: Duration }) & {
   /** `skip` omits a start while the previous run is open. Default: `allow`. */
   overlap?: 'allow' | 'skip';
-  /** How late a run may start. Default: 60,000. */
+  /** How late a run may start. By default, the newest missed time starts. */
   catchUpMs?: Duration;
   /** An object. */
   input?: Input;

@@ -23,8 +23,8 @@ static uint64_t entry_apply(const struct entry *entry, const char *name, struct 
         *timetable = (struct timetable){.next_us = 0};
         if (!write->is_deleted &&
             codec_decode(&schema_schedule_row, write->value, arena, &row, NULL) == PAWL_OK)
-            *timetable =
-                (struct timetable){row.next_us, row.interval_us, row.missed_count, row.is_paused};
+            *timetable = (struct timetable){row.next_us, row.interval_us, row.missed_count,
+                                            row.is_paused, row.deferred_us != 0};
     }
     return started;
 }
@@ -40,12 +40,14 @@ void timetables_entry(struct sim *sim, uint64_t index, const struct entry *entry
         const uint64_t started = entry_apply(entry, name, arena, after);
 
         const bool is_due =
-            before.next_us != 0 && before.next_us <= entry->clock_us && !before.is_paused;
+            !before.is_paused &&
+            (before.has_deferred || (before.next_us != 0 && before.next_us <= entry->clock_us));
         if (started > 0 && !is_due)
             sim_fail(sim, "P6", "entry %llu starts %s, which is not due", (unsigned long long)index,
                      name);
 
-        const uint64_t passed = started + after->missed_count - before.missed_count;
+        const uint64_t passed = started + after->missed_count - before.missed_count +
+                                after->has_deferred - before.has_deferred;
         if (after->interval_us == before.interval_us &&
             after->next_us != before.next_us + passed * before.interval_us)
             sim_fail(sim, "P6", "entry %llu loses or repeats a time of %s",

@@ -1,5 +1,5 @@
-/* Checks P6 for schedules with a key. Each time either starts one run or is counted as missed, and
- * no run starts early, during a pause or after the deletion. */
+/* Checks P6 for schedules with a key. Each time starts one run, is counted as missed, or waits for
+ * a quota, and no run starts early, during a pause or after the deletion. */
 #ifndef TESTS_SIM_CHECK_ENGINE_TIMETABLES_H
 #define TESTS_SIM_CHECK_ENGINE_TIMETABLES_H
 
@@ -11,7 +11,7 @@ struct sim;
 /* A schedule as of the last committed entry; all zero while it does not exist. */
 struct timetable {
     uint64_t next_us, interval_us, missed_count;
-    bool is_paused;
+    bool is_paused, has_deferred;
 };
 
 void timetables_entry(struct sim *sim, uint64_t index, const struct entry *entry,

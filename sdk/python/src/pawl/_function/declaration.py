@@ -48,7 +48,7 @@ class Schedule:
     """Starts a function with `input`, at the times of `cron` or at the interval `every`.
 
     In a function's own schedule, `input` must be a dict or a record. A start that is later than
-    `catch_up`, one minute by default, is omitted.
+    `catch_up` is omitted. Without `catch_up`, the newest missed time starts.
     """
 
     cron: str | None = None

@@ -30,9 +30,9 @@ public final class Orders {
   }
 
   static Payment charge(Charge charge, Step step) {
-    // A step can arrive twice, and after a restore so can the whole order. Pass the bank a key
-    // made from the order's ID, and it charges once.
-    String key = "charge-" + step.workflowId();
+    // A step can arrive twice with the same key, so the bank charges once. An order that is
+    // placed again has another key, and is paid again.
+    String key = step.idempotencyKey();
     payments.putIfAbsent(key, charge);
     log(charge, step);
     return new Payment(key);

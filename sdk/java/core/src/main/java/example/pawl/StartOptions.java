@@ -28,7 +28,10 @@ public final class StartOptions extends Options<StartOptions> {
     return member("onConflict", value);
   }
 
-  /** Handles a finished run with the ID: "allow", "allow-if-failed" or "reject". */
+  /**
+   * Handles a finished run with the ID: "allow", "allow-if-failed" or "reject". By default, the
+   * start fails with the code "INVALID".
+   */
   public StartOptions onReuse(@Nullable String value) {
     return member("onReuse", value);
   }

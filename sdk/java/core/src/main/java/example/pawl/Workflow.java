@@ -76,8 +76,7 @@ public final class Workflow<O extends @Nullable Object> {
   }
 
   /**
-   * Returns the answer to the start. Its status is "faulted" if the run failed immediately, for
-   * example because its input violates the schema.
+   * Returns the answer to the start. Its status is "faulted" if the run failed immediately.
    *
    * @throws IllegalStateException if the handle does not come from a start
    */

@@ -42,7 +42,7 @@ public final class Schedule {
     return new Schedule(timing, settings.deepCopy().put("overlap", value), input);
   }
 
-  /** Omits a start that is later than this. The default is one minute. */
+  /** Omits a start that is later than this. By default, the newest missed time starts. */
   public Schedule catchUp(Duration value) {
     return new Schedule(
         timing, settings.deepCopy().set("catchUp", duration("catchUp", value)), input);
