@@ -292,9 +292,9 @@ struct pawl_target {
     const char *before;  /* histories: `previous` of a page; NULL: the newest page */
     bool is_patient;     /* results: keep waiting during an incident */
     const char *after;   /* histories: `next` of a page; NULL: from the first event */
-    /* With workflow_id, for pawl_show, pawl_why and pawl_history: the run that a start returned.
-     * Selects it, or its function's newest continuation or fork, whichever run has the ID. For
-     * pawl_control, put `startedRun` into options_json. */
+    /* With workflow_id, for pawl_show, pawl_why, pawl_history and pawl_fresh_state: the run that a
+     * start returned. Selects it, or its function's newest continuation or fork, whichever run has
+     * the ID. For pawl_control, put `startedRun` into options_json. */
     const char *started_run;
 };
 
@@ -363,6 +363,7 @@ struct pawl_publish {
     /* Of a signal with start: both as in struct pawl_start. */
     enum pawl_on_reuse on_reuse;
     const char *baggage;
+    const char *started_run; /* of a signal without start: as in struct pawl_target */
 };
 
 /* Publishes an event or sends a signal. Every workflow receives events once, in the order of

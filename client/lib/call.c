@@ -113,8 +113,8 @@ static enum pawl_error target_read(const struct pawl *pawl, enum request_kind ki
         return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
                          target->run);
 
-    const bool is_inspection =
-        kind == REQUEST_SHOW || kind == REQUEST_WHY || kind == REQUEST_HISTORY;
+    const bool is_inspection = kind == REQUEST_SHOW || kind == REQUEST_WHY ||
+                               kind == REQUEST_HISTORY || kind == REQUEST_STATE;
     if (target->started_run != NULL && !is_inspection)
         return diag_fail(diag, PAWL_E_INVALID,
                          "this call takes no started run; pass it as the run");
@@ -421,6 +421,10 @@ static enum pawl_error publish_ask(struct pawl *pawl, const struct pawl_publish 
     if (publish->run != NULL && !id128_parse(bytes_string(publish->run), &message.run))
         return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
                          publish->run);
+    if (publish->started_run != NULL &&
+        !id128_parse(bytes_string(publish->started_run), &message.started_run))
+        return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
+                         publish->started_run);
     const bool has_options = publish->reply || publish->definition != NULL;
     const struct question question = {.kind = message.on_reuse != ON_REUSE_ALLOW
                                                   ? REQUEST_SIGNAL_REUSE

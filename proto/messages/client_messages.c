@@ -347,6 +347,7 @@ static const struct field publish_fields[] = {
     FIELD(struct msg_publish, on_reuse, 13, FIELD_U8, .meaning = "to start"),
     FIELD(struct msg_publish, baggage, 14, FIELD_STRING, .max = BAGGAGE_BYTES_MAX,
           .meaning = "to start"),
+    FIELD(struct msg_publish, started_run, 15, FIELD_ID, .meaning = "the newest of its lineage"),
 };
 const struct schema schema_publish = SCHEMA("publish", struct msg_publish, publish_fields);
 

@@ -366,9 +366,10 @@ struct msg_publish {
     struct bytes visit; /* as in struct msg_control */
     bool wants_reply;   /* the run keeps what `pawl.reply` answers, for REPLY */
     struct bytes definition, version,
-        input;            /* to start if no run is open, as in struct msg_start */
-    uint8_t on_reuse;     /* likewise */
-    struct bytes baggage; /* likewise */
+        input;                /* to start if no run is open, as in struct msg_start */
+    uint8_t on_reuse;         /* likewise */
+    struct bytes baggage;     /* likewise */
+    struct id128 started_run; /* as in struct msg_target */
 };
 
 enum retention_change { RETENTION_RULE, RETENTION_SUSPEND, RETENTION_RESUME };

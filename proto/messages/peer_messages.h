@@ -19,6 +19,7 @@
 enum {
     OLDEST_LEVEL = 16,         /* of the previous release */
     LEVEL_DOUBTS = 17,         /* a doubtful value raises an incident, instead of a warning */
+    LEVEL_MEANT_MESSAGES = 17, /* a used event stops a wait, and an unfit message is listed */
     LEVEL_KEPT_STARTS = 17,    /* a start without a caller waits, is held or is listed */
     LEVEL_GUARDED_WRITES = 17, /* a write that states nothing stops before it is repeated */
     RELEASE_LEVEL = 17,

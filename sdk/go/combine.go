@@ -127,7 +127,7 @@ func sharedHeaders(headers http.Header) http.Header {
 
 func isPerCall(name string) bool {
 	return name == "Idempotency-Key" || name == "Traceparent" || name == "Prefer" ||
-		name == "Content-Type"
+		name == "Content-Type" || name == "Pawl-Started-Run"
 }
 
 func (g *group) accepts(l *lane, headers http.Header) bool {
@@ -161,6 +161,7 @@ func itemOf(a attempt) []byte {
 	add(`,"path":`, a.path)
 	add(`,"idempotencyKey":`, a.headers.Get("Idempotency-Key"))
 	add(`,"traceparent":`, a.headers.Get("Traceparent"))
+	add(`,"startedRun":`, a.headers.Get("Pawl-Started-Run"))
 	if len(a.body) > 0 {
 		item = append(append(item, `,"body":`...), a.body...)
 	}

@@ -18,7 +18,6 @@ func init() {
 	bridge.Encode, bridge.Decode = encode, decodePayload
 	bridge.Problem, bridge.DataOf = problemOf, dataOf
 	bridge.FollowContinuations = func(workflow any) { workflow.(*Workflow).canContinue = true }
-	bridge.Recipient = func(workflow any) any { return workflow.(*Workflow).recipient() }
 	bridge.ErrorData, bridge.DecodeProblem = encodeErrorData, decodeProblem
 	bridge.FreshState = func(ctx context.Context, workflow any) ([]byte, int64, error) {
 		return workflow.(*Workflow).freshState(ctx)

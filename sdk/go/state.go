@@ -25,7 +25,7 @@ func (w *Workflow) freshState(ctx context.Context) (_ []byte, oversizedBytes int
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 
-	request := w.recipient().call("state", http.MethodGet, "/state")
+	request := w.call("state", http.MethodGet, "/state")
 	request.members = stateMembers
 	var stale *stateResponse
 	for pace := (pacer{}); ; pace.pause(ctx) {

@@ -48,15 +48,6 @@ func (w *Workflow) call(operation, method, suffix string) call {
 	return request
 }
 
-// recipient returns the handle for messages and the state. Those of a function belong to whichever
-// run has the ID.
-func (w *Workflow) recipient() *Workflow {
-	if w.canContinue {
-		return &Workflow{ID: w.ID, client: w.client}
-	}
-	return w
-}
-
 func (w *Workflow) post(action string, body any) call {
 	request := w.call(action, http.MethodPost, "/"+action)
 	request.body = body
@@ -124,7 +115,7 @@ func (w *Workflow) History(ctx context.Context) ([]api.HistoryEvent, error) {
 func (w *Workflow) Signal(
 	ctx context.Context, event api.CloudEvent, opts ...CallOption,
 ) (*api.EventReceipt, error) {
-	request := w.recipient().post("signals", &event)
+	request := w.post("signals", &event)
 	request.operation, request.members = "signal", receiptMembers
 	return do[api.EventReceipt](ctx, w.client, request, opts...)
 }
@@ -145,7 +136,7 @@ func (w *Workflow) SignalWithStart(
 func (w *Workflow) SignalAndWait[Reply any](
 	ctx context.Context, event api.CloudEvent, opts ...CallOption,
 ) (reply Reply, err error) {
-	request := w.recipient().post("signals", &event)
+	request := w.post("signals", &event)
 	request.operation = "signal-and-wait"
 	return awaitReply[Reply](ctx, w, request, opts)
 }
@@ -172,7 +163,7 @@ func awaitReply[Reply any](
 
 	why := newExplainer(ctx)
 	defer why.stop()
-	why.watch(*w.recipient())
+	why.watch(*w)
 
 	var pace pacer
 	for {

@@ -76,7 +76,19 @@ def test_no_operation_reaches_the_run_of_another_id(test):
             assert (response.status, response.json.get('reason')) == (404, 'run-not-found'), name
             tried.add(name)
 
-    assert {'createFollowToken', 'getWorkflow', 'cancelWorkflow'} <= tried
+    assert {'createFollowToken', 'getWorkflow', 'cancelWorkflow', 'signalWorkflow',
+            'getWorkflowState'} <= tried
     assert gateway.get(f'{SHOP}/workflows/bob/history').json['events'] == before['events']
     own = gateway.get(f'{SHOP}/workflows/bob', headers={'Pawl-Started-Run': runs['bob']})
     assert own.json['run'] == runs['bob']
+
+
+def test_a_combined_signal_names_its_own_run(test):
+    gateway = set_up(test)
+    runs = {name: start(gateway, 'hold', name) for name in ('alice', 'bob')}
+    calls = [{'method': 'POST', 'path': 'workflows/alice/signals', 'startedRun': runs[name],
+              'body': {'type': 'note'}} for name in runs]
+
+    lines = gateway.post(f'{SHOP}/calls', {'calls': calls}).body.split(b'\n')
+    answers = [json.loads(line) for line in lines if line]
+    assert {it['index']: it['status'] for it in answers} == {0: 200, 1: 404}

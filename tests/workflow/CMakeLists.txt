@@ -104,6 +104,8 @@ pawl_test(workflow_defaults_test SOURCES recovery/defaults_test.c recovery/steps
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_doubt_test SOURCES doubts/doubt_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_messages_test SOURCES doubts/messages_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_doubt_facts_test SOURCES doubts/facts_test.c ROOMS definition)
 pawl_test(workflow_drain_test SOURCES recovery/drain_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
@@ -137,7 +139,7 @@ pawl_test(workflow_deadlines_test SOURCES recovery/deadlines_test.c recovery/ste
   support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_note_rule_test SOURCES recovery/note_rule_test.c ROOMS workflow)
 foreach(part turns operations entities cancel width context arguments fresh_state lineage runtimes
-             endings)
+             endings misdelivery)
   pawl_test(workflow_code_${part}_test SOURCES code/${part}_test.c code/function.c support/driver.c
     ROOMS workflow LIBRARIES support_workflow)
 endforeach()

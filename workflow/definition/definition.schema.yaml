@@ -660,8 +660,10 @@ $defs:
     additionalProperties: false
     properties:
       since:
-        description: Ignore the events that were published before the run, or this task, started.
-        enum: [run, task]
+        description: >-
+          Ignore the events that were published before the run, or this task, started. With `any`,
+          also take those that an earlier run has taken.
+        enum: [any, run, task]
       signalsOnly:
         description: Take only the signals that are sent to this workflow, and no published events.
         type: boolean

@@ -314,6 +314,13 @@ static enum pawl_error all_add(struct choices *choices)
     TRY(accepted_find(choices));
     TRY(cause_find(choices));
 
+    if (doubt_unpack(wait->doubt).check == DOUBT_USED_EVENT) {
+        retry_add(choices, "not-meant", false);
+        answers_add(choices);
+        exits_add(choices, may_have_effect);
+        return PAWL_OK;
+    }
+
     if (wait_has_runtime_change(wait)) {
         choices->accepted &= (uint8_t)~ACCEPTS_SKIP;
         retry_add(choices, "earlier-runtime", false);

@@ -262,6 +262,7 @@ static const struct field operation_fields[] = {
     FIELD(struct code_operation, frees_slot, 29, FIELD_BOOL),
     FIELD(struct code_operation, commits_workflow, 30, FIELD_BOOL),
     FIELD(struct code_operation, may_fail, 31, FIELD_BOOL),
+    FIELD(struct code_operation, since, 32, FIELD_U8),
     FIELD(struct code_operation, is_read, 35, FIELD_BOOL),
 };
 static const struct schema schema_operation =
@@ -432,6 +433,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, is_named_child, 100, FIELD_BOOL),
     FIELD(struct run_row, baggage, 110, FIELD_STRING),
     FIELD(struct run_row, parent_workflow_id, 111, FIELD_STRING),
+    FIELD(struct run_row, begun_index, 117, FIELD_U64),
     FIELD(struct run_row, warned, 124, FIELD_BINARY),
 };
 _Static_assert(sizeof run_row_fields / sizeof run_row_fields[0] <= SCHEMA_FIELDS_MAX,

@@ -28,6 +28,7 @@ enum frame_phase {
     PHASE_EXTENDED = 6, /* that task runs */
     PHASE_AFTER = 7,
     PHASE_TOLERATED = 8, /* of a batch: the item has failed with `error`, and is compensated */
+    PHASE_USED = 9,      /* of a listen: an earlier run has taken the event that it has found */
 };
 
 /* What has completed inside the call of a reusable task that has a compensation. */
@@ -386,6 +387,7 @@ enum listing_cause {
     LISTED_ABANDONED = 2,  /* the run has continued without its branch */
     LISTED_UNFINISHED = 3, /* a function's clean-up, or the work after a commit */
     LISTED_DROPPED = 4,    /* a function has ended while the operation was waiting to run */
+    LISTED_UNFIT = 5,      /* no step, but a message (run/addressing/unfit_messages.h) */
     LISTED_UNSTARTED = 9,  /* the start of a detached child was rejected */
 };
 
@@ -507,7 +509,10 @@ struct run_row {
     struct list checkpoints;    /* struct checkpoint, oldest first */
     uint64_t stored_bytes;      /* of its journal, values, replies and turns, without their keys */
     uint64_t since_index; /* the first log entry whose events `since: run` considers; 0: all */
-    struct bytes warned;  /* see run/warnings/warning.h */
+    /* The log entry from which it has had its workflow ID (run/addressing/used_events.h). It is 0
+     * in a continuation, in a run that cannot listen, and below cluster version 17. */
+    uint64_t begun_index;
+    struct bytes warned;             /* see run/warnings/warning.h */
     struct bytes changed_attributes; /* a map, see attribute.h; empty: none were changed */
     struct list code;                /* one struct code_row if it follows a function; else empty */
     struct list slot;                /* one struct run_slot if a limit has met it; else empty */
@@ -912,6 +917,7 @@ struct code_operation {
     struct operation_retry retry;
     uint64_t attempt_timeout_us; /* of a step; 0: none */
     struct bytes child_id;       /* the workflow ID of a child; empty: it is generated */
+    uint8_t since;               /* of a listen: enum listen_since */
     bool has_argument_row;       /* which the end of its lane deletes */
     bool frees_slot;             /* its step was detached, so another step can start */
     /* A `stop` is a sleep that ends early when the worker of a cancelled step reports. */

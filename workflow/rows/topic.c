@@ -22,6 +22,14 @@ static const struct field events_row_fields[] = {
 };
 const struct schema schema_events_row = SCHEMA("events-row", struct events_row, events_row_fields);
 
+static const struct field event_use_fields[] = {
+    FIELD(struct event_use, definition, 1, FIELD_U64),
+    FIELD(struct event_use, index, 2, FIELD_U64),
+    FIELD(struct event_use, parent, 3, FIELD_ID),
+};
+static const struct schema schema_event_use =
+    SCHEMA("event-use", struct event_use, event_use_fields);
+
 static const struct field event_id_row_fields[] = {
     NUMBER(struct event_id_row, number, 1),
     FIELD(struct event_id_row, bytes, 3, FIELD_U32),
@@ -33,6 +41,8 @@ static const struct field event_id_row_fields[] = {
     FIELD(struct event_id_row, closed_us, 9, FIELD_U64),
     FIELD(struct event_id_row, request, 10, FIELD_ID),
     FIELD(struct event_id_row, run, 17, FIELD_ID),
+    FIELD(struct event_id_row, uses, 18, FIELD_MESSAGE, .is_list = true,
+          .schema = &schema_event_use),
 };
 const struct schema schema_event_id_row =
     SCHEMA("event-id-row", struct event_id_row, event_id_row_fields);
@@ -72,6 +82,7 @@ static const struct field listening_fields[] = {
     FIELD(struct listening, links, 7, FIELD_MESSAGE, .is_list = true, .schema = &schema_event_link),
     NUMBER(struct listening, aside, 8),
     NUMBER(struct listening, since, 10),
+    FIELD(struct listening, ignores_used, 12, FIELD_BOOL),
 };
 const struct schema schema_listening = SCHEMA("listening", struct listening, listening_fields);
 
@@ -83,6 +94,7 @@ static const struct field pending_event_fields[] = {
     FIELD(struct pending_event, at_us, 10, FIELD_U64),
     FIELD(struct pending_event, digest, 11, FIELD_ID),
     FIELD(struct pending_event, wants_reply, 12, FIELD_BOOL),
+    FIELD(struct pending_event, is_used, 13, FIELD_BOOL),
 };
 const struct schema schema_pending_event =
     SCHEMA("pending-event", struct pending_event, pending_event_fields);

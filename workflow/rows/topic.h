@@ -54,6 +54,13 @@ struct events_row {
     struct event_number range; /* the first event of the open range timer; 0: there is none */
 };
 
+/* The first run of a definition that has taken an event (run/addressing/used_events.h). */
+struct event_use {
+    uint64_t definition; /* a sum of its name */
+    uint64_t index;      /* of the log */
+    struct id128 parent; /* of that run; none: it has none */
+};
+
 /* That an event has come: an id is remembered for longer than its event. */
 struct event_id_row {
     struct event_number number;
@@ -66,6 +73,7 @@ struct event_id_row {
     uint64_t closed_us;   /* it stays only for tasks that began before; 0: its time is not over */
     struct id128 request; /* its row is deleted with this one; none: it has a timer of its own */
     struct id128 run;     /* of a signal with start: its first recipient */
+    struct list uses;     /* struct event_use */
 };
 
 struct question_row {
@@ -83,6 +91,7 @@ struct listening {
     struct event_number aside; /* while it was busy: what it wants up to here is with its run */
     bool is_behind;            /* its questions have not been answered by all events yet */
     bool has_passed;           /* an event at its topics was looked at and left there */
+    bool ignores_used;         /* an operator has declined an event that an earlier run had taken */
     struct list filters;       /* struct listening_filter: those of the task, in their order */
     struct list links;         /* struct event_link */
 };
@@ -111,6 +120,7 @@ struct pending_event {
     struct id128 digest; /* of a signal with start: run/events/signal_ids.h */
     uint64_t at_us;      /* when it arrived, in the run of a function; else 0 */
     bool wants_reply;    /* of a signal with start: its sender waits for a reply */
+    bool is_used;        /* of a published event: an earlier run has taken it */
 };
 
 /* The first byte of a SIGNAL_REQUEST's row in TABLE_TAKEN. The row of another event is empty. */

@@ -8,12 +8,16 @@
  * place in the output. Later events wait meanwhile.
  * 4. Events of `until` end the task and are not in the output.
  * 5. With `gather`, it ends as gather.h decides.
+ * 6. An event that an earlier run has used (run/addressing/used_events.h) changes nothing at first.
+ * The task resumes in PHASE_USED, where it stops, and an operator accepts or declines the event.
  */
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/event_strategy.h"
 #include "workflow/definition/read/compile.h"
+#include "workflow/run/addressing/used_events.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/events/event.h"
@@ -83,6 +87,7 @@ static enum pawl_error listen_read(struct compile *compile, struct bytes node, s
     task->reads_input_per_event = foreach_reads_input(&spec->each, spec->condition);
     task->keeps_input = true;
     task->spec = spec;
+    compile->definition->has_listen = true;
     return PAWL_OK;
 }
 
@@ -148,12 +153,16 @@ static enum pawl_error listen_read_metadata(struct compile *compile, struct byte
         task->since = SINCE_RUN;
     else if (bytes_equal(since, BYTES_LITERAL("task")))
         task->since = SINCE_TASK;
+    else if (bytes_equal(since, BYTES_LITERAL("any")))
+        task->since = SINCE_ANY;
     else
         return compile_fail(compile, part, PAWL_E_INVALID,
                             FINDING(compile, INVALID_VALUE, named_string("key", "since"),
                                     named_text("value", since)),
-                            "'since' must be 'run' or 'task', not '%.*s'", TEXT_OF(since));
+                            "'since' must be 'any', 'run' or 'task', not '%.*s'", TEXT_OF(since));
     compile->definition->listens_since_run |= task->since == SINCE_RUN;
+    if (task->since == SINCE_ANY && compile->definition->level < LEVEL_MEANT_MESSAGES)
+        compile->definition->level = LEVEL_MEANT_MESSAGES;
     return PAWL_OK;
 }
 
@@ -167,35 +176,70 @@ static bool are_all_met(const struct listening *listening, uint32_t first, uint3
     return first == end;
 }
 
-/* The first filter of those that takes the event; end: none does. */
-static enum pawl_error taker_find(struct decide *decide, struct run *run, struct token *token,
-                                  struct listening *listening, uint32_t first, uint32_t end,
-                                  struct bytes event, uint32_t *taker_out)
+/* The first filter with the highest verdict. */
+struct match {
+    enum filter_verdict verdict;
+    uint32_t filter;
+    struct doubts doubts; /* about its expressions */
+};
+
+/* Asks the filters of `until` first. */
+static enum pawl_error match_find(struct decide *decide, struct run *run, struct token *token,
+                                  struct listening *listening, struct bytes event,
+                                  struct match *match_out)
 {
-    bool is_taken = false;
-    for (*taker_out = first; *taker_out < end; ++*taker_out) {
+    const struct listen_spec *spec = wf_run_task(run, wf_token_top(token))->spec;
+    const uint32_t count = (uint32_t)listening->filters.count;
+    *match_out = (struct match){.verdict = FILTER_DECLINED};
+
+    for (uint32_t i = 0; i < count && match_out->verdict != FILTER_MATCHED; i++) {
         /* Events differ in their members, and no sender may stop a run that ignores its event. */
         const struct doubt_watch outer = decide->watch;
-        struct doubts doubts = {NULL, 0};
-        decide->watch = (struct doubt_watch){token, &doubts, .allows_absent = true};
-        const enum pawl_error error = wf_filter_take(decide, run, token, wf_token_top(token),
-                                                     listening, *taker_out, event, &is_taken);
+        struct match match = {.filter = (spec->count + i) % count};
+        decide->watch = (struct doubt_watch){token, &match.doubts, .allows_absent = true};
+        const enum pawl_error error =
+            wf_filter_take(decide, run, token, wf_token_top(token), listening, match.filter, event,
+                           &match.verdict);
         decide->watch = outer;
         TRY(error);
-        if (is_taken)
-            return wf_doubts_defer(decide, token, doubts);
+        if (match.verdict > match_out->verdict)
+            *match_out = match;
     }
     return PAWL_OK;
 }
 
-/* An event of `until`: the task ends with what it has, if that was all that it takes. */
-static enum pawl_error end_take(struct decide *decide, struct run *run, struct token *token,
-                                const struct listening *listening)
+static enum pawl_error event_resume(struct decide *decide, struct run *run, struct token *token,
+                                    enum frame_phase phase, struct bytes value)
+{
+    uint32_t number;
+    TRY(wf_value_add(decide, run, value, &number));
+    TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer)); /* of `gather` */
+    wf_token_top(token)->phase = (uint8_t)phase;
+    wf_token_resume(token, number);
+    return PAWL_OK;
+}
+
+/* After an event of `until`, the task ends with what it has, unless it needs further ones. */
+static enum pawl_error match_apply(struct decide *decide, struct run *run, struct token *token,
+                                   const struct listening *listening, struct bytes event,
+                                   const struct match *match, bool *has_moved_out)
 {
     const struct listen_spec *spec = wf_run_task(run, wf_token_top(token))->spec;
-    if (spec->until == TO_ALL &&
-        !are_all_met(listening, spec->count, (uint32_t)listening->filters.count))
+    struct listening_filter *filters = listening->filters.elements;
+    const bool is_of_until = match->filter >= spec->count;
+    TRY(wf_doubts_defer(decide, token, match->doubts));
+    filters[match->filter].is_met = (is_of_until ? spec->until : spec->to) == TO_ALL;
+
+    *has_moved_out = !is_of_until || spec->until != TO_ALL ||
+                     are_all_met(listening, spec->count, (uint32_t)listening->filters.count);
+    if (!*has_moved_out)
         return PAWL_OK;
+
+    if (!is_of_until) {
+        struct bytes value;
+        TRY(wf_event_read(decide, spec->read, event, &value));
+        return event_resume(decide, run, token, PHASE_EVENT, value);
+    }
     if (wf_token_top(token)->items == 0)
         TRY(foreach_begin(decide, run, token));
     wf_token_resume(token, wf_token_top(token)->items);
@@ -203,32 +247,23 @@ static enum pawl_error end_take(struct decide *decide, struct run *run, struct t
 }
 
 static enum pawl_error listen_take(struct decide *decide, struct run *run, struct token *token,
-                                   struct listening *listening, struct bytes event,
-                                   bool *is_taken_out)
+                                   struct listening *listening, struct bytes event, bool is_used,
+                                   enum filter_verdict *verdict_out)
 {
-    struct task_frame *frame = wf_token_top(token);
-    const struct listen_spec *spec = wf_run_task(run, frame)->spec;
-    struct listening_filter *filters = listening->filters.elements;
-    const uint32_t count = (uint32_t)listening->filters.count;
-    struct bytes value;
-    uint32_t taker, number;
-    TRY(taker_find(decide, run, token, listening, spec->count, count, event, &taker));
-    *is_taken_out = taker < count;
-    if (*is_taken_out) {
-        filters[taker].is_met = spec->until == TO_ALL;
-        return end_take(decide, run, token, listening);
-    }
-    TRY(taker_find(decide, run, token, listening, 0, spec->count, event, &taker));
-    *is_taken_out = taker < spec->count;
-    if (!*is_taken_out)
+    const struct task *task = wf_run_task(run, wf_token_top(token));
+    const struct listening before = *listening;
+    struct match match;
+    TRY(match_find(decide, run, token, listening, event, &match));
+    *verdict_out = match.verdict;
+    if (match.verdict != FILTER_MATCHED)
         return PAWL_OK;
-    filters[taker].is_met = spec->to == TO_ALL;
-    TRY(wf_event_read(decide, spec->read, event, &value));
-    TRY(wf_value_add(decide, run, value, &number));
-    TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer)); /* of `gather` */
-    frame->phase = PHASE_EVENT;
-    wf_token_resume(token, number);
-    return PAWL_OK;
+
+    if (!is_used || task->since != SINCE_UNSTATED ||
+        !wf_filter_is_correlated(task, &task->filters[match.filter]))
+        return match_apply(decide, run, token, listening, event, &match, &(bool){false});
+
+    *listening = before;
+    return event_resume(decide, run, token, PHASE_USED, event);
 }
 
 /* ---- running ---- */
@@ -293,6 +328,38 @@ static enum pawl_error go_on(struct decide *decide, struct run *run, struct toke
     return is_last ? foreach_leave(decide, run, token) : wf_listen_on(decide, run, token);
 }
 
+/* A retry without an acceptance declines the event, and all used ones during this visit. */
+static enum pawl_error used_judge(struct decide *decide, struct run *run, struct token *token,
+                                  struct bytes event)
+{
+    struct task_frame *frame = wf_token_top(token);
+    const struct task *task = wf_run_task(run, frame);
+    const struct listen_spec *spec = task->spec;
+    struct match match = {.verdict = FILTER_DECLINED};
+    struct listening listening;
+    TRY(wf_listening_get(decide, frame, &listening));
+
+    listening.ignores_used = token->resolved_doubt != 0;
+    if (!listening.ignores_used) {
+        const struct doubt doubt = {.check = DOUBT_USED_EVENT,
+                                    .subject = value_map_string(event, BYTES_LITERAL("type"))};
+        TRY(wf_doubt_raise(decide, run, task, doubt));
+        TRY(match_find(decide, run, token, &listening, event, &match));
+    }
+
+    bool has_moved = false, is_complete = false;
+    frame->phase = PHASE_BODY;
+    if (match.verdict == FILTER_MATCHED)
+        TRY(match_apply(decide, run, token, &listening, event, &match, &has_moved));
+    TRY(wf_listening_move(decide, run, frame, &listening));
+    if (has_moved)
+        return PAWL_OK;
+
+    if (task->gathers && frame->round > 0) /* the event has stopped its timer */
+        TRY(gather_continue(decide, run, token, &spec->gather, &is_complete));
+    return is_complete ? foreach_leave(decide, run, token) : wf_listen_on(decide, run, token);
+}
+
 static enum pawl_error value_take_in(struct decide *decide, struct run *run, struct token *token,
                                      uint32_t value)
 {
@@ -300,6 +367,10 @@ static enum pawl_error value_take_in(struct decide *decide, struct run *run, str
     const struct task *task = wf_run_task(run, frame);
     const struct listen_spec *spec = task->spec;
     struct bytes event;
+    if (frame->phase == PHASE_USED) {
+        TRY(wf_value_get(decide, run, value, &event));
+        return used_judge(decide, run, token, event);
+    }
     if (frame->phase == PHASE_ROUND) {
         if (spec->each.round != NULL) /* else the round began under another version */
             TRY(foreach_end(decide, run, token, &spec->each, value));

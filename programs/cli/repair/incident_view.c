@@ -21,6 +21,7 @@ static const struct phrase conditions[] = {
     {"corrected-code", "after correcting the code"},
     {"earlier-runtime", "with a worker on the earlier runtime"},
     {"intended-change", "if the change is intended"},
+    {"not-meant", "if it is not meant for this run"},
     {"right-value", "if it is right in this run"},
     {"always-right", "if it is right in all runs"},
     {NULL, NULL},

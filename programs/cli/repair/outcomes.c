@@ -48,7 +48,7 @@ static enum work_kind kind_of(struct bytes step)
     if (!has_member(step, "note", ""))
         return WORK_NOTE;
     if (has_member(step, "cause", "dropped") || has_member(step, "cause", "unfinished") ||
-        has_member(step, "cause", "unstarted"))
+        has_member(step, "cause", "unstarted") || has_member(step, "cause", "unfit"))
         return WORK_UNFINISHED;
     return has_member(step, "cause", "") ? WORK_IN_DOUBT : WORK_DONE;
 }
@@ -104,6 +104,9 @@ static const char *remark_of(struct bytes step)
     if (has_member(step, "cause", "unfinished"))
         return "the run ended before it had finished its clean-up, or the work after a commit;\n"
                "    finish that by hand, then settle";
+    if (has_member(step, "cause", "unfit"))
+        return "the run has ignored a message of this type, which did not fit its filter or its\n"
+               "    declared type; send a corrected one if it is still needed, then settle";
     if (has_member(step, "cause", "dropped"))
         return "the function was cancelled or returned without this work, and possibly more;\n"
                "    do it by hand if it is still needed, then settle";

@@ -58,6 +58,7 @@ components:
             `pollSteps` or `reportSteps`.
         idempotencyKey: {type: string, maxLength: 2048, description: Its `Idempotency-Key` header.}
         traceparent: {type: string, maxLength: 2048, description: Its `traceparent` header.}
+        startedRun: {type: string, maxLength: 2048, description: Its `Pawl-Started-Run` header.}
         waitMs:
           type: integer
           minimum: 0

@@ -27,6 +27,7 @@ paths:
             the request with the same `Idempotency-Key`. A run that finishes first gives 409.
           schema: {type: boolean}
         - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/StartedRun'
       requestBody: &event
         content:
           application/json: &structured

@@ -106,6 +106,7 @@ components:
             if the run continued without its branch. Otherwise `unfinished` for the clean-up of a
             cancelled function or the work after a commit, `dropped` for work that a function has
             left undone, or `unstarted` for a detached child whose start was rejected.
+            `unfit` is a signal or an event of this `type` that its wait could not read.
         compensated:
           type: boolean
           description: Its compensation ran; without a `note`, possibly before the step took effect.

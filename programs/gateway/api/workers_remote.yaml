@@ -410,7 +410,9 @@ components:
         more: {type: boolean, description: Further commands are waiting.}
         uncaught: {type: integer, description: The operation whose error opens an incident.}
         memo:
-          {description: Any value that the SDK needs in a replay. The engine reads its `runtime`.}
+          description: >-
+            Any value that the SDK needs in a replay. The engine reads its `runtime`, `repeatedWait`
+            and `unfitMessages`.
     TurnEvent:
       type: object
       description: >-
@@ -457,6 +459,7 @@ components:
         correlate:
           {type: object, additionalProperties: true, nullable: true,
            description: 'The paths and values that an event must have.'}
+        since: {type: string, nullable: true, description: 'The oldest events: `any` or `run`.'}
         workflow: {type: string, nullable: true, description: 'The definition of a child.'}
         version: {type: string, nullable: true, description: 'The version of a child.'}
         detach: {type: boolean, nullable: true, description: 'The child is independent.'}

@@ -190,6 +190,7 @@ paths:
       x-permission: read
       parameters:
         - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/StartedRun'
       responses:
         '200':
           description: The state is fresh.
@@ -715,8 +716,8 @@ components:
           description: >-
             `always`, `happened`, `not-happened`, or `corrected` if you have changed the data.
             Only in `choices`: `reported`, `repeatable`, `wrong-data`, `wrong-definition`,
-            `corrected-code`, `earlier-runtime`, `intended-change`, `right-value` and
-            `always-right`.
+            `corrected-code`, `earlier-runtime`, `intended-change`, `not-meant`, `right-value`
+            and `always-right`.
         needs:
           type: string
           description: >-

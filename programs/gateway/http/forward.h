@@ -16,7 +16,7 @@ typedef void (*reply_wrapper)(void *user, unsigned status, struct bytes reply, s
 /* Applies to every later reply except a 401, which stays a problem. NULL removes the wrapper. */
 void request_wrap(struct request *request, reply_wrapper wrapper, void *user);
 
-enum { FORWARD_HEADERS_MAX = 4 };
+enum { FORWARD_HEADERS_MAX = 5 };
 
 /* Strings must live in the request's arena. */
 struct forward {

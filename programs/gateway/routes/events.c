@@ -257,6 +257,7 @@ static void event_send(struct request *request, struct buffer *event)
                                          .event_json = event_json,
                                          .workflow_id = request_text(request, "workflowId"),
                                          .run = request_text(request, "run"),
+                                         .started_run = request_text(request, "Pawl-Started-Run"),
                                          .visit = request_text(request, "visit"),
                                          .reply = request_flag(request, "reply"),
                                          .keep_ms = (uint64_t)request_integer(request, "ttlMs", 0)};

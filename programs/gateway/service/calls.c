@@ -141,6 +141,7 @@ static void call_run(struct exchange *call, struct bytes item, struct share_clai
         .headers = {{"Content-Type", "application/json"},
                     {"Idempotency-Key", request_member_text(request, item, "idempotencyKey")},
                     {"traceparent", request_member_text(request, item, "traceparent")},
+                    {"Pawl-Started-Run", request_member_text(request, item, "startedRun")},
                     {"Prefer", (const char *)request_keep(request, bytes_string(prefer)).data}}};
     const enum pawl_error error = call_route(call, &forward.route);
     if (error != PAWL_OK) {

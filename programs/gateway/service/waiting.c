@@ -141,7 +141,8 @@ static void state_ask(struct request *request, uint32_t wait_ms)
 {
     const struct pawl_target target = {.size = sizeof target,
                                        .workflow_id = request_text(request, "workflowId"),
-                                       .run = request_text(request, "run")};
+                                       .run = request_text(request, "run"),
+                                       .started_run = request_text(request, "Pawl-Started-Run")};
     REQUEST_CALL(request, wait_ms > 0 ? state_waited : state_answered, pawl_fresh_state, &target,
                  wait_ms);
 }

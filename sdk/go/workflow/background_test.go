@@ -62,7 +62,9 @@ func TestAHandleSparesTheOtherStartsOfItsID(t *testing.T) {
 	equal(t, "<nil>", err)
 	_, err = first.Cancel(background, api.ControlRequest{})
 	contains(t, err, "was terminated")
-	receipt, err := first.Signal(background, api.CloudEvent{Type: "note"})
+	_, err = first.Signal(background, api.CloudEvent{Type: "note"})
+	contains(t, err, "was terminated")
+	receipt, err := second.Signal(background, api.CloudEvent{Type: "note"})
 	equal(t, second.Run+" <nil>", receipt.Run, err)
 }
 

@@ -97,7 +97,7 @@ func asRejection(err error) error {
 // State returns what [Context.Expose] stored last, or the zero value. It needs no worker, and also
 // works after the run. The error has the code "LIMIT" while the state exceeds 16 KiB.
 func State[Value any](ctx context.Context, w *pawl.Workflow) (value Value, err error) {
-	shown, err := bridge.Recipient(w).(*pawl.Workflow).Show(ctx)
+	shown, err := w.Show(ctx)
 	if err != nil {
 		return value, err
 	}

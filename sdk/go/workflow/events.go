@@ -12,9 +12,22 @@ const correlationsMax = 4
 // Event declares a published event.
 type Event[Data any] struct {
 	Type string
+	// Since selects the oldest events. Without it, a wait pauses its run at an event that an
+	// earlier run of the function has taken.
+	Since Since
 
 	_ struct{}
 }
+
+// Since selects the oldest events that a wait takes.
+type Since string
+
+const (
+	// SinceAny takes all kept events, even those that an earlier run has taken.
+	SinceAny Since = "any"
+	// SinceRun ignores the events from before the start of the run.
+	SinceRun Since = "run"
+)
 
 // Correlation maps one to four paths in a CloudEvent, such as "subject" or "data.order.id", to the
 // strings, numbers or booleans that they must have.
@@ -38,9 +51,13 @@ func (v Event[Data]) Next(ctx *Context, correlation Correlation) *Future[Data] {
 				v.Type, correlationsMax)
 		}
 
+		if v.Since != "" && v.Since != SinceAny && v.Since != SinceRun {
+			e.Abort("Since of the event %s must be SinceAny or SinceRun", v.Type)
+		}
+
 		return e.Start(&function.Event{
 			Command: "listen", Identity: function.Identity{Name: nameOf(v.Type), Type: v.Type},
-			Correlate: e.Encode("the correlation", correlation),
+			Correlate: e.Encode("the correlation", correlation), Since: string(v.Since),
 		}, function.Handling{})
 	})
 

@@ -52,10 +52,23 @@ func TestPollTakesAnUpdateAndReportsACancel(t *testing.T) {
 	equal(t, "", run.log)
 }
 
+func TestACheckThatMissesASignalPausesTheRun(t *testing.T) {
+	line := strings.TrimSuffix(below(2), ":")
+	run := begin(t, func(ctx *workflow.Context) (any, error) {
+		for !left.Next(ctx).Done() {
+			_ = ctx.Sleep(time.Hour)
+		}
+		return nil, nil
+	})
+
+	run.Run.Signal(left, 1)
+	run.fails(incident, line, "an earlier wait is still open")
+}
+
 func TestASignalThatDoneHasMissedPausesTheRunUntilPollTakesIt(t *testing.T) {
 	isRepaired, line := false, below(2)
 	run := begin(t, func(ctx *workflow.Context) (any, error) {
-		for i := 0; i < 4 && !left.Next(ctx).Done(); i++ {
+		for i := 0; !left.Next(ctx).Done() && i < 1; i++ {
 			_ = ctx.Sleep(time.Hour)
 		}
 		if isRepaired {
@@ -65,11 +78,8 @@ func TestASignalThatDoneHasMissedPausesTheRunUntilPollTakesIt(t *testing.T) {
 	})
 
 	run.Run.Signal(left, 1)
-	run.box.Skip(time.Hour)
-	contains(t, run.log, line, "use Poll")
 	run.Run.Signal(left, 2)
 	run.fails(incident, line, "later checks with Done have missed")
-	equal(t, "1", strings.Count(run.log.String(), "use Poll"))
 
 	isRepaired = true
 	run.Retry()

@@ -16,7 +16,14 @@ const START = /^workflows(\?|$)/;
 const WRITE = /^(workflows|(workflows|runs)\/[^/]+\/(signals|signal-with-start))(\?|$)/;
 const READ = /^(workflows|runs)\/[^/]+\/result(\?|$)/;
 const WORK = /^workers\/[^/]+\/(poll|reports)$/;
-const PER_CALL = ['idempotency-key', 'traceparent', 'prefer', 'content-type', 'accept'];
+const PER_CALL = [
+  'idempotency-key',
+  'traceparent',
+  'pawl-started-run',
+  'prefer',
+  'content-type',
+  'accept',
+];
 
 /** The calls of all clients or workers that reach one gateway in the same way. */
 interface Traffic {

@@ -45,11 +45,12 @@ interface Member {
 
 function itemOf({ call, own }: Entry, base: string): string {
   const { method, body, waitMs } = call;
-  const { 'idempotency-key': idempotencyKey, traceparent } = own;
+  const { 'idempotency-key': idempotencyKey, traceparent, 'pawl-started-run': startedRun } = own;
   const path = call.path.slice(base.length);
   // A worker's wait is in its body, and can exceed the limit of this member.
   const wait = call.hasPeers ? undefined : waitMs;
-  const head = JSON.stringify({ method, path, idempotencyKey, traceparent, waitMs: wait });
+  const members = { method, path, idempotencyKey, traceparent, startedRun, waitMs: wait };
+  const head = JSON.stringify(members);
   return body ? `${head.slice(0, -1)}${BODY_MEMBER}${body}}` : head;
 }
 

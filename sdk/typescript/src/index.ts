@@ -10,6 +10,7 @@ export type {
   DeclaredHuman,
   DeclaredSignal,
   DeclaredUpdate,
+  EventDeclarationOptions,
   HumanOptions,
   MessageOptions,
 } from './functions/declarations.js';

@@ -100,7 +100,7 @@ export class WorkflowHandle<Output = unknown> {
   readonly #caller: Caller;
   readonly #path: string;
   readonly #resultPath: string;
-  /** Excludes other starts under the same ID, except for messages and the state. */
+  /** Excludes other starts under the same ID. */
   readonly #startedRun: string | undefined;
   readonly #check: Check | undefined;
 
@@ -186,7 +186,10 @@ export class WorkflowHandle<Output = unknown> {
   async state<State = unknown>(options: StateOptions = {}): Promise<State | undefined> {
     const shown = await (options.fresh
       ? this.#freshState(options)
-      : this.#caller.call<Exposed>(route('show'), this.#path, options));
+      : this.#caller.call<Exposed>(route('show'), this.#path, {
+          ...options,
+          startedRun: this.#startedRun,
+        }));
     if (!shown.oversizedState) return shown.state as State | undefined;
 
     const problem = `the state of ${this.id} has ${shown.oversizedState} bytes`;
@@ -291,7 +294,8 @@ export class WorkflowHandle<Output = unknown> {
   ): Promise<Reply> {
     const { signal, idempotencyKey, ...event } = options as WriteOptions;
     const [path, body] = [`${this.#path}/signals`, { ...event, type, data }];
-    return this.#awaitReply('signal-and-wait', path, body, { signal, idempotencyKey });
+    const call = { signal, idempotencyKey };
+    return this.#awaitReply('signal-and-wait', path, body, call, this.#startedRun);
   }
 
   /** Runs the compensations, and then finishes the workflow. */
@@ -377,7 +381,7 @@ export class WorkflowHandle<Output = unknown> {
       const answer = await this.#caller.call<Exposed & { fresh: boolean; detail: string }>(
         FRESH_STATE,
         `${this.#path}/state`,
-        { signal, waitS },
+        { signal, waitS, startedRun: this.#startedRun },
       );
       if (answer.fresh) return answer;
 
@@ -394,8 +398,10 @@ export class WorkflowHandle<Output = unknown> {
     path: string,
     body: unknown,
     { signal, idempotencyKey = this.#caller.newKey() }: WriteOptions,
+    startedRun?: string,
   ): Promise<Reply> {
-    const call = { signal, idempotencyKey, body, query: { reply: true }, waitS: WAIT_S };
+    const query = { reply: true };
+    const call = { signal, idempotencyKey, body, query, waitS: WAIT_S, startedRun };
     const poll = async (): Promise<Reply> => {
       for (const pacer = new Pacer(); ; await pacer.pause(signal)) {
         const via = { ...SIGNAL, operation };
@@ -412,8 +418,7 @@ export class WorkflowHandle<Output = unknown> {
     via = route(action, 'POST'),
   ): Promise<Response> {
     const { signal, idempotencyKey, ...body } = options as WriteOptions;
-    const startedRun = via === SIGNAL ? undefined : this.#startedRun;
-    const call = { signal, idempotencyKey, body, startedRun };
+    const call = { signal, idempotencyKey, body, startedRun: this.#startedRun };
     return this.#caller.call(via, `${this.#path}/${action}`, call);
   }
 }

@@ -365,7 +365,8 @@ test('a handle spares the other starts of its ID', async () => {
 
   await first.terminate();
   await expect(first.cancel()).rejects.toMatchObject({ reason: 'run-finished' });
-  expect(await first.signal('note')).toMatchObject({ run: second.run });
+  await expect(first.signal('note')).rejects.toMatchObject({ reason: 'run-finished' });
+  expect(await second.signal('note')).toMatchObject({ run: second.run });
 });
 
 test('a worker warns about a handler that it was not given', async () => {

@@ -420,7 +420,6 @@ describe('messages', () => {
     for (const data of ['first', 1, 'middle', 2, 'last']) await run.signal('number', data);
     await run.signal(go);
     expect(await run.result()).toEqual(['none', 1, 2, true]);
-    expect(warnings).toEqual([expect.stringContaining('malformed data was dropped')]);
   });
 
   test('a removed handler leaves signals waiting, and its replacement in place', async () => {
@@ -451,13 +450,45 @@ describe('messages', () => {
     expect([await run.result(), warnings]).toEqual([[null, 0, 1, 2, null], []]);
   });
 
-  test('a wait that has lost a race is reported', async () => {
-    await (
-      await start(async (ctx) => {
-        for (let i = 0; i < 2; i++) await Promise.race([go(), ctx.sleep(1)]);
-      })
-    ).run.result();
-    expect(warnings).toEqual([expect.stringContaining('an earlier wait is still open')]);
+  test('a wait behind one that has lost a race pauses the run', async () => {
+    const { run } = await start(async (ctx) => {
+      for (let i = 0; i < 2; i++) await Promise.race([go(), ctx.sleep(1)]);
+    });
+    await expect(run.result()).rejects.toThrow(/an earlier wait is still open.*functions.test.ts/);
+    await run.retry({ accept: true });
+    expect(await run.result()).toBeNull();
+  });
+
+  test('waits that no race has left behind take signals in order', async () => {
+    const { run, box } = await start(async (ctx) => {
+      const lost = ctx.scope(() => go());
+      await Promise.race([lost, ctx.sleep(1)]);
+      const kept = [go()];
+      lost.cancel();
+      await echo(null);
+      kept.push(go());
+      await echo(null);
+      return Promise.all(kept);
+    });
+    await box.skip(1000);
+    for (const data of [1, 2]) await run.signal(go, data);
+    expect(await run.result()).toEqual([1, 2]);
+  });
+
+  test.each([undefined, 'any', 'run'] as const)('a used event, since %s', async (since) => {
+    const approved = event<number>('approved', since && { since });
+    const { run, box } = await start(
+      async () => (await approved({ subject: 'trip' }, { timeoutMs: DAY })) ?? null,
+    );
+    await box.publish('approved', 20, { subject: 'trip' });
+    expect(await run.result()).toBe(20);
+
+    const second = await box.start('flow');
+    if (!since) {
+      await expect(second.result()).rejects.toThrow('has already taken the event');
+      await second.retry();
+    }
+    expect(await second.result()).toBe(since === 'any' ? 20 : null);
   });
 
   test('a continuation waits for handlers, and passes on the other signals', async () => {

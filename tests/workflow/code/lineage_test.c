@@ -142,6 +142,34 @@ static void a_fork_under_the_same_id_is_followed(void **state)
     assert_selects(first, current());
 }
 
+static enum pawl_error signal_send(struct id128 started)
+{
+    const struct msg_publish signal = {.namespace_name = BYTES_INITIAL("test"),
+                                       .event = json("{'type': 'go'}"),
+                                       .is_for_run = true,
+                                       .workflow_id = BYTES_INITIAL("w"),
+                                       .started_run = started};
+    return driver_decide((struct command){.kind = CMD_PUBLISH, .publish = signal});
+}
+
+static void a_signal_reaches_only_its_own_lineage(void **state)
+{
+    (void)state;
+    const struct id128 first = current();
+    continue_once();
+    turn("w", START, ", 'signals': ['go']");
+
+    const struct id128 queued = start_again(ON_CONFLICT_QUEUE);
+    assert_int_equal(signal_send(queued), PAWL_E_CONFLICT);
+    assert_string_equal(offered("w"), "none");
+    assert_int_equal(signal_send(first), PAWL_OK);
+    assert_string_equal(offered("w"), "signal go");
+
+    assert_int_equal(control_of(first, CONTROL_TERMINATE), PAWL_OK);
+    assert_int_equal(signal_send(first), PAWL_E_CONFLICT);
+    assert_int_equal(signal_send(queued), PAWL_OK);
+}
+
 static void a_malformed_or_foreign_run_is_rejected(void **state)
 {
     (void)state;
@@ -163,6 +191,7 @@ int main(void)
         FUNCTION_TEST(continuations_are_followed_after_a_deletion),
         FUNCTION_TEST(a_continuation_is_found_in_the_queue),
         FUNCTION_TEST(a_fork_under_the_same_id_is_followed),
+        FUNCTION_TEST(a_signal_reaches_only_its_own_lineage),
         FUNCTION_TEST(a_malformed_or_foreign_run_is_rejected),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

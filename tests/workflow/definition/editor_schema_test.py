@@ -33,7 +33,8 @@ BEYOND = [
     r"^'form' cannot contain expressions", r"^'background' must list names"]
 # Rules of lint that judge what a valid definition would do.
 BEHAVIOUR = {"code-injection", "sql-injection", "discarded-export", "uncorrelated-listen",
-             "unreachable-pause", "repeatable-write", "fall-through", "repeated-child"}
+             "unreachable-pause", "repeatable-write", "fall-through", "repeated-child",
+             "restarted-listen"}
 
 
 def lint(pawl, documents):

@@ -469,7 +469,8 @@ static void test_since_is_validated(void **state)
         .kind = CMD_DEPLOY,
         .deploy = {.source = BYTES_LITERAL(HEAD("1.0.0") "do: [ " HEAR("a", SINCE("now")) " ]")}};
     assert_int_equal(decide(command), PAWL_E_INVALID);
-    assert_non_null(strstr(world.decision.diag.text, "'since' must be 'run' or 'task', not 'now'"));
+    assert_non_null(
+        strstr(world.decision.diag.text, "'since' must be 'any', 'run' or 'task', not 'now'"));
 }
 
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)

@@ -291,6 +291,47 @@ static void test_data_must_not_become_syntax(void **state)
     ROWS_CHECK(rows);
 }
 
+/* clang-format off */
+#define OF(type)             "{ with: { type: " type " }, correlate: {} }"
+#define SEVERAL(to, more)    TASK("hear", "listen: { to: { " to " } }" more)
+#define BOTH                 "all: [" OF("legal") ", " OF("finance") "]"
+#define UNTIL                "any: [" OF("line") "], until: { one: " OF("end") " }"
+#define GATHER               PAWL("gather: { quiet: PT1S }")
+#define LATE(tasks, clause)  TASK("t", TRY_(tasks, "errors: { with: { type: timeout } }, " clause))
+#define AGAIN                "do: [" STEP "], then: t"
+#define USE                  TASK("use", "call: use, with: { all: '${ . }' }" MINUTE)
+#define DAYS(more, tasks)    TASK("days", "for: { in: '[1, 2]' }" more ", do: [" tasks "]")
+/* clang-format on */
+
+static void test_a_listen_must_not_lose_messages_at_a_timeout(void **state)
+{
+    static const char text[] = "'hear' can time out and start again";
+    static const struct example rows[] = {
+        {DO(LATE(SEVERAL(BOTH, MINUTE), AGAIN)), LINT_ERROR, LINT_ERROR, "its own branch"},
+        {DO(LATE(SEVERAL(UNTIL, MINUTE) USE, AGAIN)), LINT_ERROR, LINT_ERROR, "around the loop"},
+        {DO(LATE(SEVERAL("one: " OF("line"), GATHER MINUTE), AGAIN)), LINT_ERROR, LINT_ERROR, text},
+        {DO(LATE(SEVERAL(BOTH, MINUTE), RETRY(2))), LINT_ERROR, LINT_ERROR, text},
+        {DO(LATE(TASK("both", "do: [" SEVERAL(BOTH, "") "]" MINUTE), AGAIN)), LINT_ERROR,
+         LINT_ERROR, text},
+        {DO(DAYS("", LATE(SEVERAL(BOTH, MINUTE ", then: end"), "do: [" STEP "]"))), LINT_ERROR,
+         LINT_ERROR, text},
+        {DO(TASK("race", "fork: { compete: true, branches: [" SEVERAL(BOTH, "")
+                             TASK("day", "wait: P1D") "] }")
+                TASK("more", "call: more, if: 'type != \"array\"', then: race" MINUTE)),
+         LINT_ERROR, LINT_ERROR, text},
+
+        {DO(LATE(SEVERAL(BOTH, MINUTE PAWL("since: task")), AGAIN)), CLEAN, CLEAN, ""},
+        {DO(LATE(SEVERAL("any: [" OF("yes") ", " OF("no") "]", MINUTE), AGAIN)), CLEAN, CLEAN, ""},
+        {DO(LATE(SEVERAL(BOTH, MINUTE), "do: [" STEP "]")), CLEAN, CLEAN, ""},
+        {DO(LATE(SEVERAL(BOTH, MINUTE ", then: hear"), "do: [" STEP "]")), CLEAN, CLEAN, ""},
+        {DO(LATE(SEVERAL(BOTH, MINUTE), "then: end") TASK("next", "call: a, then: t" MINUTE)),
+         CLEAN, CLEAN, ""},
+        {DO(DAYS("", LATE(SEVERAL(BOTH, MINUTE), "do: [" STEP "]"))), CLEAN, CLEAN, ""},
+    };
+    (void)state;
+    ROWS_CHECK(rows);
+}
+
 static void test_a_misplaced_setting_is_reported(void **state)
 {
     const struct example row = {.body = DO(STEP), .text = "'defaults' has no effect"};
@@ -309,6 +350,7 @@ int main(void)
         cmocka_unit_test(test_a_compensation_must_not_be_repeated_by_a_task),
         cmocka_unit_test(test_what_the_specification_allows_is_an_error_only_with_safe_defaults),
         cmocka_unit_test(test_data_must_not_become_syntax),
+        cmocka_unit_test(test_a_listen_must_not_lose_messages_at_a_timeout),
         cmocka_unit_test(test_a_misplaced_setting_is_reported),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -26,6 +26,14 @@ struct way_on;
 
 enum catch_verdict { CATCH_PASSES, CATCH_HANDLES, CATCH_RETRIES };
 
+/* What an event filter makes of an event. Of several filters, the highest verdict counts. */
+enum filter_verdict {
+    FILTER_DECLINED,
+    FILTER_FAILED, /* it cannot judge the event, which may be for any run */
+    FILTER_UNFIT,  /* likewise, or a key has another type, but the event has this run's values */
+    FILTER_MATCHED,
+};
+
 /* What a task does by itself, apart from the tasks inside it. */
 enum kind_effect {
     KIND_UNDECLARED,
@@ -89,10 +97,11 @@ struct task_kind {
                                 const struct task_frame *frame, uint32_t slot,
                                 struct bytes *value_out, bool *is_given_out);
     /* An event has come while the task, the innermost of the token, waits for some.
-     * is_taken_out: it wants that one, and the token has its next move, if it has not to wait on.
-     * NULL: it waits for none. */
+     * After FILTER_MATCHED, the token has its next move, unless it waits for further events.
+     * is_used: an earlier run has taken the event. NULL: it waits for none. */
     enum pawl_error (*take)(struct decide *decide, struct run *run, struct token *token,
-                            struct listening *listening, struct bytes event, bool *is_taken_out);
+                            struct listening *listening, struct bytes event, bool is_used,
+                            enum filter_verdict *verdict_out);
     /* Only of `wait`: computes how long the token's innermost task would wait from now on. */
     enum pawl_error (*wait_length)(struct decide *decide, struct run *run,
                                    const struct token *token, uint64_t *us_out);

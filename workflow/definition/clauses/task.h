@@ -45,8 +45,8 @@ struct extension_spec {
     const struct task *inner;      /* the extended task, or the next extension around it */
 };
 
-/* The oldest events that a `listen` considers. */
-enum listen_since { SINCE_ANY, SINCE_RUN, SINCE_TASK };
+/* The oldest events that a `listen` considers. The operations of a function store these values. */
+enum listen_since { SINCE_UNSTATED = 0, SINCE_ANY = 1, SINCE_RUN = 2, SINCE_TASK = 3 };
 
 struct task {
     const struct task_kind *kind;
@@ -146,7 +146,8 @@ struct definition {
     bool may_fail;          /* it is a function with `mayFail` (tasks/code/may_fail.h) */
     bool is_standard;       /* no step is retried by default, and an uncaught error fails a run */
     bool records_arguments; /* the default of its tasks */
-    bool listens_since_run; /* its runs record where in the log they started */
+    bool has_listen;        /* its runs record where in the log they started */
+    bool listens_since_run; /* they do so even below cluster version 17 */
     bool is_code;           /* its only task is pawl.code */
     bool is_safe_function;  /* that task has the argument `defaults: safe` */
     bool has_reply;         /* a task calls pawl.reply */

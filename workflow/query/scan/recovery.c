@@ -63,6 +63,7 @@ static enum pawl_error history_observe(struct decide *decide, const struct run *
                 .version = row->past_versions.count > 0 ? versions[0].version : row->version,
                 .started_us = row->started_us,
                 .since_index = row->since_index,
+                .begun_index = row->begun_index,
                 .baggage = row->baggage,
                 .started_by = row->started_by,
                 .starter_subject = row->starter_subject}};

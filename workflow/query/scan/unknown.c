@@ -106,6 +106,7 @@ static void step_pack(struct buffer *out, struct bytes workflow_id, const struct
                                          [LISTED_ABANDONED] = "abandoned",
                                          [LISTED_UNFINISHED] = "unfinished",
                                          [LISTED_DROPPED] = "dropped",
+                                         [LISTED_UNFIT] = "unfit",
                                          [LISTED_UNSTARTED] = "unstarted"};
     const bool has_cause =
         step->cause < sizeof causes / sizeof *causes && causes[step->cause] != NULL;

@@ -24,6 +24,8 @@ static enum pawl_error options_check(const struct msg_publish *publish, struct p
     if (starts && (!publish->is_for_run || !id128_is_none(publish->run) || publish->visit.size > 0))
         return diag_fail(diag, PAWL_E_INVALID,
                          "a signal with start needs a workflow id, and takes no run id or visit");
+    if (!id128_is_none(publish->started_run) && (starts || !publish->is_for_run))
+        return diag_fail(diag, PAWL_E_INVALID, "only a signal without start takes a started run");
     if (!starts && (publish->version.size > 0 || publish->input.size > 0))
         return diag_fail(diag, PAWL_E_INVALID, "a version or an input needs a definition to start");
     if (!starts && publish->baggage.size > 0)
@@ -127,7 +129,10 @@ static enum pawl_error run_signal(struct decide *decide, struct bytes namespace_
         if (!is_known && publish->wants_reply)
             TRY(starting_reply_expect(decide, &run, event));
     } else {
-        TRY(wf_run_find_header(decide, namespace_name, publish->workflow_id, publish->run, &run));
+        struct id128 id = publish->run;
+        TRY(wf_started_run_follow(decide, namespace_name, publish->workflow_id,
+                                  publish->started_run, &id));
+        TRY(wf_run_find_header(decide, namespace_name, publish->workflow_id, id, &run));
         if (publish->visit.size > 0)
             TRY(wf_run_load_pages(decide, &run));
         TRY(publish->visit.size > 0 ? signal_at(decide, &run, event, &sent, &is_known)

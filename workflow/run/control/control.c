@@ -133,6 +133,18 @@ enum pawl_error wf_run_find(struct decide *decide, struct bytes namespace_name,
     return wf_run_load_pages(decide, run_out);
 }
 
+enum pawl_error wf_started_run_follow(struct decide *decide, struct bytes namespace_name,
+                                      struct bytes workflow_id, struct id128 started,
+                                      struct id128 *id)
+{
+    if (!id128_is_none(*id) || id128_is_none(started))
+        return PAWL_OK;
+
+    const enum pawl_error error =
+        find_in_lineage(&decide->changes, namespace_name, workflow_id, started, id);
+    return error == PAWL_E_NOT_FOUND ? missed(decide, workflow_id, started) : error;
+}
+
 /* Finds the run that a client's command addresses. */
 static enum pawl_error addressed_find(struct decide *decide, struct run *run_out)
 {
@@ -142,11 +154,7 @@ static enum pawl_error addressed_find(struct decide *decide, struct run *run_out
     struct id128 started, id = control->run;
     TRY(control_started_run(control, &started, &decide->decision->diag));
 
-    if (id128_is_none(id) && !id128_is_none(started)) {
-        const enum pawl_error error =
-            find_in_lineage(&decide->changes, namespace_name, control->workflow_id, started, &id);
-        TRY(error == PAWL_E_NOT_FOUND ? missed(decide, control->workflow_id, started) : error);
-    }
+    TRY(wf_started_run_follow(decide, namespace_name, control->workflow_id, started, &id));
     return wf_run_find(decide, namespace_name, control->workflow_id, id, run_out);
 }
 

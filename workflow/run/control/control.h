@@ -37,6 +37,10 @@ MUST_USE enum pawl_error wf_run_find(struct decide *decide, struct bytes namespa
 MUST_USE enum pawl_error wf_run_find_header(struct decide *decide, struct bytes namespace_name,
                                             struct bytes workflow_id, struct id128 id,
                                             struct run *run_out);
+/* Sets `id` to the newest run in the lineage of `started`, unless it is set or that is none. */
+MUST_USE enum pawl_error wf_started_run_follow(struct decide *decide, struct bytes namespace_name,
+                                               struct bytes workflow_id, struct id128 started,
+                                               struct id128 *id);
 /* PAWL_E_CONFLICT, with how the run has ended. */
 enum pawl_error wf_refuse_ended(struct decide *decide, const struct run *run);
 /* It has failed, or will have once all is undone. */

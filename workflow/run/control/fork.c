@@ -312,6 +312,7 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
         TRY(wf_version_resolve(decide, old->namespace_name, old->definition, &branch.version));
     TRY(run_new(decide, &start, run));
     run->row.since_index = old->since_index;
+    run->row.begun_index = old->begun_index;
     run->row.started_by = old->started_by;
     run->row.starter_subject = old->starter_subject;
     if (run_code(old) != NULL) /* it decides whether compensations overlap, and so the replay */

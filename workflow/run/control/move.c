@@ -23,7 +23,8 @@ static bool is_named(const struct task *task, struct bytes wanted)
 /* Returns whether a `listen` has taken an event, and has failed to store it. */
 static bool has_unstored_event(const struct run *run, const struct task_frame *frame)
 {
-    return frame->phase == PHASE_EVENT && wf_run_task(run, frame)->kind->take != NULL;
+    return frame->phase == PHASE_USED ||
+           (frame->phase == PHASE_EVENT && wf_run_task(run, frame)->kind->take != NULL);
 }
 
 /* The list that the task of that frame runs now; of branches the one that the token is in. */

@@ -5,6 +5,8 @@
  */
 #include "workflow/run/events/listen.h"
 
+#include "proto/messages/peer_messages.h"
+#include "workflow/run/addressing/used_events.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/sum.h"
@@ -102,19 +104,21 @@ static void add(struct buffer *out, const char *text)
     buffer_append(out, text, strlen(text));
 }
 
-/* `if CONDITION then [KEY, KEY] else null end`; empty: its events are all of a type. */
+/* `if CONDITION then [KEY, KEY] else null end`; empty: its events are all of a type. A tolerant
+ * question (topics.h) also passes an event on which the condition fails. */
 static enum pawl_error question_make(struct decide *decide, const struct event_filter *filter,
-                                     const struct bytes *wanted, struct bytes *text_out)
+                                     const struct bytes *wanted, bool is_tolerant,
+                                     struct bytes *text_out)
 {
     struct buffer *out = decide->scratch;
     const size_t begin = out->size;
     bool is_first = true;
     if (filter->text.size > 0) {
-        add(out, "if ");
+        add(out, is_tolerant ? "if (try (" : "if ");
         buffer_append(out, filter->text.data, filter->text.size);
-        add(out, " then ");
+        add(out, is_tolerant ? ") catch true) then " : " then ");
     }
-    add(out, "[");
+    add(out, is_tolerant ? "{keys: [" : "[");
     for (size_t i = 0; i < filter->key_count; i++) {
         if (wanted[i].size == 0)
             continue;
@@ -123,7 +127,8 @@ static enum pawl_error question_make(struct decide *decide, const struct event_f
         add(out, "\n)"); /* it may end with a comment */
         is_first = false;
     }
-    add(out, filter->text.size > 0 ? "] else null end" : "]");
+    add(out, is_tolerant ? "]}" : "]");
+    add(out, filter->text.size > 0 ? " else null end" : "");
     TRY(wf_scratch_take(decide, begin, text_out));
     if (filter->type.size > 0 && filter->text.size == 0 && is_first)
         *text_out = bytes_of(NULL, 0);
@@ -132,9 +137,12 @@ static enum pawl_error question_make(struct decide *decide, const struct event_f
 
 /* Where the events are that a filter waits for; somebody asks them from now on. */
 static enum pawl_error topic_find(struct decide *decide, const struct run *run,
-                                  const struct event_filter *filter, struct listening *listening,
-                                  struct listening_filter *part)
+                                  const struct task *task, const struct event_filter *filter,
+                                  struct listening *listening, struct listening_filter *part)
 {
+    /* Only a key tells for which run an event was meant that the filter cannot judge. */
+    const bool is_tolerant =
+        decide->context->level >= LEVEL_MEANT_MESSAGES && wf_filter_has_own_key(task, filter);
     struct buffer *out = decide->scratch;
     const struct bytes namespace_name = run->row.namespace_name;
     const struct topic before = part->topic;
@@ -142,14 +150,15 @@ static enum pawl_error topic_find(struct decide *decide, const struct run *run,
     struct bytes text, answer;
     bool is_behind;
     TRY(wanted_find(decide, filter, listening, part->expected, &wanted));
-    TRY(question_make(decide, filter, wanted, &text));
+    TRY(question_make(decide, filter, wanted, is_tolerant, &text));
     const size_t begin = out->size;
     uint32_t count = 0;
     for (size_t i = 0; i < filter->key_count; i++)
         count += wanted[i].size > 0;
     pack_array(out, count);
     for (size_t i = 0; i < filter->key_count; i++)
-        buffer_append(out, wanted[i].data, wanted[i].size);
+        if (wanted[i].size > 0)
+            (void)(is_tolerant ? wf_answer_add_tolerantly : wf_answer_add)(out, wanted[i]);
     TRY(wf_scratch_take(decide, begin, &answer));
     part->topic = wf_topic_of(filter->type, text, answer);
     if (text.size == 0)
@@ -193,7 +202,7 @@ static enum pawl_error listening_place(struct decide *decide, const struct run *
         if (task->takes_only_signals)
             filters[i].topic = signal_topic(&task->filters[i]);
         else if (!filters[i].is_met)
-            TRY(topic_find(decide, run, &task->filters[i], listening, &filters[i]));
+            TRY(topic_find(decide, run, task, &task->filters[i], listening, &filters[i]));
     TRY(wf_listening_rows(decide, run, &before, listening, is_new));
     return wf_listening_keep(decide, frame, listening);
 }
@@ -257,9 +266,12 @@ static enum pawl_error seen_find(struct decide *decide, const struct run *run,
 static struct event_number since_find(const struct decide *decide, const struct run *run,
                                       const struct task *task)
 {
-    const uint64_t index = task->since == SINCE_TASK  ? decide->context->index
-                           : task->since == SINCE_RUN ? run->row.since_index
-                                                      : 0;
+    /* Whatever it states, a continuation must not take the events of its chain again. It is the
+     * only run of a function that has a `since_index` and no `begun_index`. */
+    const bool is_continuation = task->is_operation && run->row.begun_index == 0;
+    const uint64_t index = task->since == SINCE_TASK                     ? decide->context->index
+                           : task->since == SINCE_RUN || is_continuation ? run->row.since_index
+                                                                         : 0;
     if (task->since == SINCE_TASK && decide->event_count > 0)
         return (struct event_number){index, decide->event_count - 1};
     return index > 0 ? (struct event_number){index - 1, UINT32_MAX - 1} : (struct event_number){0};
@@ -389,74 +401,109 @@ enum pawl_error wf_listen_anew(struct decide *decide, struct run *run, const str
 
 /* ---- whether an event is wanted ---- */
 
-/* What an expression cannot say of an event is not so. */
-static enum pawl_error excuse(struct decide *decide, enum pawl_error error, bool *is_so)
+/* The error of an expression over an event is no fault of the run. */
+static enum pawl_error excuse(struct decide *decide, enum pawl_error error, bool *has_failed)
 {
     if (error != PAWL_E_EXPRESSION)
         return error;
     decide->fault = (struct fault){.step = 0};
-    *is_so = false;
+    *has_failed = true;
+    return PAWL_OK;
+}
+
+static enum pawl_error condition_ask(struct decide *decide, struct run *run,
+                                     const struct place *place, const struct expression *condition,
+                                     enum filter_verdict *verdict)
+{
+    bool is_true = false, has_failed = false;
+    if (condition == NULL || *verdict == FILTER_DECLINED)
+        return PAWL_OK;
+
+    TRY(excuse(decide, wf_evaluate_truth(decide, run, place, condition, &is_true), &has_failed));
+    if (has_failed || !is_true)
+        *verdict = has_failed ? FILTER_UNFIT : FILTER_DECLINED;
     return PAWL_OK;
 }
 
 static enum pawl_error conditions_ask(struct decide *decide, struct run *run, struct place *place,
                                       const struct event_filter *filter, struct bytes event,
-                                      bool *is_so_out)
+                                      enum filter_verdict *verdict_out)
 {
     const struct bytes type = value_map_string(event, BYTES_LITERAL("type"));
-    *is_so_out = filter->type.size == 0 || bytes_equal(filter->type, type);
+    const bool has_type = filter->type.size == 0 || bytes_equal(filter->type, type);
+    *verdict_out = has_type ? FILTER_MATCHED : FILTER_DECLINED;
     place->dot = event;
-    if (*is_so_out && filter->condition != NULL)
-        TRY(excuse(decide, wf_evaluate_truth(decide, run, place, filter->condition, is_so_out),
-                   is_so_out));
+    TRY(condition_ask(decide, run, place, filter->condition, verdict_out));
+
     place->dot = value_map_part(event, BYTES_LITERAL("data"));
     if (place->dot.size == 0)
         place->dot = value_null;
-    if (*is_so_out && filter->of_run != NULL)
-        TRY(excuse(decide, wf_evaluate_truth(decide, run, place, filter->of_run, is_so_out),
-                   is_so_out));
+    return condition_ask(decide, run, place, filter->of_run, verdict_out);
+}
+
+/* Returns whether two values of a key differ only as 17 and "17" do. */
+static enum pawl_error likeness_find(struct decide *decide, struct bytes one, struct bytes other,
+                                     bool *are_alike_out)
+{
+    struct bytes answers[] = {one, other};
+    for (size_t i = 0; i < 2; i++) {
+        const size_t begin = decide->scratch->size;
+        (void)wf_answer_add_tolerantly(decide->scratch, answers[i]);
+        TRY(wf_scratch_take(decide, begin, &answers[i]));
+    }
+    *are_alike_out = bytes_equal(answers[0], answers[1]);
     return PAWL_OK;
 }
 
-/* The value of a key, as it is compared. */
-static enum pawl_error key_get(struct decide *decide, struct run *run, const struct place *place,
-                               const struct event_key *key, struct bytes *value_out,
-                               bool *is_so_out)
+/* Lowers the verdict unless the key has the wanted value. If none is wanted yet, its value is. */
+static enum pawl_error key_ask(struct decide *decide, struct run *run, const struct place *place,
+                               const struct event_key *key, struct bytes wanted,
+                               struct listening *listening, enum filter_verdict *verdict)
 {
     const struct template from = {.kind = TEMPLATE_EXPRESSION, .expression = key->from};
     const size_t begin = decide->scratch->size;
     struct bytes value = value_null;
-    *is_so_out = true;
-    TRY(excuse(decide, wf_render(decide, run, place, &from, &value), is_so_out));
-    *is_so_out = *is_so_out && wf_answer_add(decide->scratch, value);
-    *value_out = value_null;
-    return *is_so_out ? wf_scratch_take(decide, begin, value_out) : PAWL_OK;
+    bool has_failed = false, is_alike;
+    TRY(excuse(decide, wf_render(decide, run, place, &from, &value), &has_failed));
+    if (has_failed || !wf_answer_add(decide->scratch, value)) {
+        *verdict = has_failed ? FILTER_FAILED : FILTER_DECLINED;
+        return PAWL_OK;
+    }
+
+    TRY(wf_scratch_take(decide, begin, &value));
+    if (wanted.size == 0)
+        return link_add(decide, listening, key->name, value);
+    if (bytes_equal(value, wanted))
+        return PAWL_OK;
+
+    TRY(likeness_find(decide, value, wanted, &is_alike));
+    *verdict = is_alike ? FILTER_UNFIT : FILTER_DECLINED;
+    return PAWL_OK;
 }
 
 enum pawl_error wf_filter_take(struct decide *decide, struct run *run, const struct token *token,
                                const struct task_frame *frame, struct listening *listening,
-                               uint32_t filter, struct bytes event, bool *is_taken_out)
+                               uint32_t filter, struct bytes event,
+                               enum filter_verdict *verdict_out)
 {
-    const struct event_filter *asked = &wf_run_task(run, frame)->filters[filter];
+    const struct task *task = wf_run_task(run, frame);
+    const struct event_filter *asked = &task->filters[filter];
     const struct listening_filter *parts = listening->filters.elements;
     const struct listening before = *listening;
     struct place place = {.token = token, .frame = frame};
     const struct bytes *wanted;
-    *is_taken_out = false;
+    *verdict_out = FILTER_DECLINED;
     if (parts[filter].is_met)
         return PAWL_OK;
-    TRY(conditions_ask(decide, run, &place, asked, event, is_taken_out));
+    TRY(conditions_ask(decide, run, &place, asked, event, verdict_out));
     TRY(wanted_find(decide, asked, listening, parts[filter].expected, &wanted));
     place.dot = event;
-    for (size_t i = 0; i < asked->key_count && *is_taken_out; i++) {
-        struct bytes value;
-        TRY(key_get(decide, run, &place, &asked->keys[i], &value, is_taken_out));
-        if (*is_taken_out && wanted[i].size == 0)
-            TRY(link_add(decide, listening, asked->keys[i].name, value));
-        else if (*is_taken_out)
-            *is_taken_out = bytes_equal(value, wanted[i]);
-    }
-    if (!*is_taken_out)
+    for (size_t i = 0; i < asked->key_count && *verdict_out >= FILTER_UNFIT; i++)
+        TRY(key_ask(decide, run, &place, &asked->keys[i], wanted[i], listening, verdict_out));
+
+    if (*verdict_out == FILTER_UNFIT && !wf_filter_has_own_key(task, asked))
+        *verdict_out = FILTER_FAILED;
+    if (*verdict_out != FILTER_MATCHED)
         *listening = before;
     return PAWL_OK;
 }

@@ -2,6 +2,7 @@
 #ifndef PAWL_WORKFLOW_RUN_LISTEN_H
 #define PAWL_WORKFLOW_RUN_LISTEN_H
 
+#include "workflow/definition/clauses/event_filter.h"
 #include "workflow/run/eval/run.h"
 
 /* The innermost task, which has filters, waits for events from now on. */
@@ -30,6 +31,6 @@ MUST_USE enum pawl_error wf_listen_anew(struct decide *decide, struct run *run,
 MUST_USE enum pawl_error wf_filter_take(struct decide *decide, struct run *run,
                                         const struct token *token, const struct task_frame *frame,
                                         struct listening *listening, uint32_t filter,
-                                        struct bytes event, bool *is_taken_out);
+                                        struct bytes event, enum filter_verdict *verdict_out);
 
 #endif

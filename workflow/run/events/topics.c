@@ -9,6 +9,9 @@
  */
 #include "workflow/run/events/topics.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/decision/timer_rows.h"
@@ -76,6 +79,18 @@ bool wf_answer_add(struct buffer *out, struct bytes value)
     return false;
 }
 
+bool wf_answer_add_tolerantly(struct buffer *out, struct bytes value)
+{
+    char digits[sizeof "-9223372036854775808"];
+    int64_t integer;
+    if (!value_integer(value, &integer))
+        return wf_answer_add(out, value);
+
+    snprintf(digits, sizeof digits, "%" PRId64, integer);
+    pack_text(out, digits);
+    return true;
+}
+
 struct topic wf_topic_of(struct bytes type, struct bytes text, struct bytes answer)
 {
     if (text.size == 0) /* no question: a topic for each type */
@@ -91,7 +106,9 @@ static enum pawl_error answer_find(struct decide *decide, struct bytes text, str
     TRY(wf_ask_text(decide, text, event, &given, is_fit_out));
     if (!*is_fit_out)
         return PAWL_OK;
-    struct value_cursor cursor = value_cursor_of(given);
+    const bool is_tolerant = value_kind_of(given) == VALUE_MAP;
+    struct value_cursor cursor =
+        value_cursor_of(is_tolerant ? value_map_part(given, BYTES_LITERAL("keys")) : given);
     struct value_head head;
     struct buffer *out = decide->scratch;
     const size_t begin = out->size;
@@ -101,7 +118,7 @@ static enum pawl_error answer_find(struct decide *decide, struct bytes text, str
     for (uint32_t i = 0; *is_fit_out && i < head.count; i++) {
         struct bytes part;
         TRY(value_take(&cursor, &part));
-        *is_fit_out = wf_answer_add(out, part);
+        *is_fit_out = (is_tolerant ? wf_answer_add_tolerantly : wf_answer_add)(out, part);
     }
     return wf_scratch_take(decide, begin, answer_out);
 }

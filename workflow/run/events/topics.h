@@ -9,6 +9,9 @@
 
 /* Part of an answer: a text, number or boolean. False: the value is none, and nothing is added. */
 bool wf_answer_add(struct buffer *out, struct bytes value);
+/* The same for a *tolerant* question, which gives {keys: [...]} instead of the array. There, 17 and
+ * "17" are one answer, so that a listener sees a key of the wrong type. */
+bool wf_answer_add_tolerantly(struct buffer *out, struct bytes value);
 /* The topic where events have that answer; text empty: all of the type. */
 struct topic wf_topic_of(struct bytes type, struct bytes text, struct bytes answer);
 /* Somebody begins to listen with a question. PAWL_E_LIMIT: too many others are asked already. */

@@ -8,12 +8,17 @@
  */
 #include "workflow/run/execute/look.h"
 
+#include <assert.h>
+
 #include "proto/reasons/reasons.h"
+#include "workflow/run/addressing/unfit_messages.h"
+#include "workflow/run/addressing/used_events.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/events/coming.h"
 #include "workflow/run/events/event.h"
+#include "workflow/run/events/event_ids.h"
 #include "workflow/run/events/listen.h"
 #include "workflow/run/events/reply.h"
 #include "workflow/run/events/topics.h"
@@ -79,29 +84,74 @@ static struct journal_event told_of(enum event_kind kind, struct bytes event, ui
 
 struct offer {
     struct bytes event;
+    struct event_number number;
     uint64_t closed_us; /* as in struct event_id_row */
+    bool is_used;       /* addressing/used_events.h */
 };
 
-static bool is_in_time(const struct listener *listener, struct offer offer)
+/* The highest verdict of the listeners, and the first task that has given it. */
+struct reception {
+    enum filter_verdict verdict;
+    const struct task *task;
+};
+
+/* The operations of a function can have the same path, so their events also have their IDs. */
+static bool was_taker(const struct run *run, const struct listener *listener)
 {
-    return offer.closed_us == 0 || listener->frame->started_us < offer.closed_us;
+    const struct journal_record *record = run->reliving->record;
+    const struct journal_event *events = record->events.elements;
+
+    for (size_t i = 0; i < record->events.count; i++)
+        if (events[i].kind == EV_EVENT_TAKEN &&
+            bytes_equal(events[i].task, wf_run_task(run, listener->frame)->pointer) &&
+            (!run->definition->is_code ||
+             event_operation(events[i].items) == listener->token->frames[1].round))
+            return true;
+    return false;
+}
+
+/* A replay has no rows of events. A used one that has stopped nothing was taken like any other. */
+static bool was_used(const struct run *run)
+{
+    const struct journal_record *record = run->reliving->record;
+    const struct journal_event *events = record->events.elements;
+
+    for (size_t i = 0; i < record->events.count; i++)
+        if (events[i].kind == EV_INCIDENT_RAISED &&
+            doubt_unpack(events[i].value).check == DOUBT_USED_EVENT)
+            return true;
+    return false;
+}
+
+/* One listener can find an event that another one excludes, whatever its filters say. */
+static bool is_eligible(const struct run *run, const struct listener *listener, struct offer offer)
+{
+    if (run->reliving != NULL)
+        return was_taker(run, listener);
+
+    return (offer.closed_us == 0 || listener->frame->started_us < offer.closed_us) &&
+           event_number_is_before(listener->listening.since, offer.number) &&
+           !(offer.is_used && listener->listening.ignores_used);
 }
 
 /* Every task that waits and wants the event gets it. */
 static enum pawl_error event_offer(struct decide *decide, struct run *run,
                                    const struct listeners *listeners, struct offer offer,
-                                   bool *is_taken_out)
+                                   struct reception *reception_out)
 {
-    *is_taken_out = false;
+    *reception_out = (struct reception){.verdict = FILTER_DECLINED};
     for (size_t i = 0; i < listeners->count; i++) {
         struct listener *listener = &listeners->all[i];
-        listener->has_taken = false;
+        const struct task *task = wf_run_task(run, listener->frame);
+        enum filter_verdict verdict = FILTER_DECLINED;
         decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
-        if (listener->is_waiting && is_in_time(listener, offer))
-            TRY(wf_run_task(run, listener->frame)
-                    ->kind->take(decide, run, listener->token, &listener->listening, offer.event,
-                                 &listener->has_taken));
-        *is_taken_out |= listener->has_taken;
+        if (listener->is_waiting && is_eligible(run, listener, offer))
+            TRY(task->kind->take(decide, run, listener->token, &listener->listening, offer.event,
+                                 offer.is_used, &verdict));
+
+        listener->has_taken = verdict == FILTER_MATCHED;
+        if (verdict > reception_out->verdict)
+            *reception_out = (struct reception){verdict, task};
     }
     return PAWL_OK;
 }
@@ -123,20 +173,24 @@ static enum pawl_error taken_tell(struct decide *decide, struct run *run,
     return PAWL_OK;
 }
 
-/* A task that is busy with an earlier one will want it. */
-static enum pawl_error is_wanted_later(struct decide *decide, struct run *run,
-                                       const struct listeners *listeners, struct offer offer,
-                                       bool *is_wanted_out)
+/* Finds a task that is busy with an earlier one and will want it, or NULL. */
+static enum pawl_error later_taker_find(struct decide *decide, struct run *run,
+                                        const struct listeners *listeners, struct offer offer,
+                                        const struct task **task_out)
 {
-    *is_wanted_out = false;
+    *task_out = NULL;
     for (size_t i = 0; i < listeners->count; i++) {
         const struct listener *listener = &listeners->all[i];
         struct listening listening = listener->listening;
-        if (!listener->sets_aside || !is_in_time(listener, offer))
+        if (!listener->sets_aside || !is_eligible(run, listener, offer))
             continue;
-        for (uint32_t k = 0; k < listening.filters.count && !*is_wanted_out; k++)
+        for (uint32_t k = 0; k < listening.filters.count && *task_out == NULL; k++) {
+            enum filter_verdict verdict;
             TRY(wf_filter_take(decide, run, listener->token, listener->frame, &listening, k,
-                               offer.event, is_wanted_out));
+                               offer.event, &verdict));
+            if (verdict == FILTER_MATCHED)
+                *task_out = wf_run_task(run, listener->frame);
+        }
     }
     return PAWL_OK;
 }
@@ -205,32 +259,59 @@ enum pawl_error wf_event_receive(struct decide *decide, struct run *run, struct 
         ARRIVALS_MAX);
 }
 
+static enum pawl_error event_set_aside(struct decide *decide, struct run *run, struct offer offer)
+{
+    static const struct journal_event nobody = {.kind = 0};
+    bool is_known;
+    TRY(arrive(decide, run, offer.event, offer.number, &nobody, &is_known));
+    assert(!is_known);
+
+    struct pending_event *arrivals = run->row.arrivals.elements;
+    arrivals[run->row.arrivals.count - 1].is_used = offer.is_used;
+    return PAWL_OK;
+}
+
 /* An event at a topic: whoever wants it gets it, now or later. */
 static enum pawl_error topic_take(struct decide *decide, struct run *run,
                                   const struct listeners *listeners, struct event_number number,
                                   bool *is_taken_out, bool *has_had_out)
 {
-    static const struct journal_event nobody = {.kind = 0};
     struct event_id_row id;
-    struct bytes event, key;
+    struct reception reception;
+    struct bytes event, key, id_key;
     uint32_t value;
-    bool is_wanted;
     *is_taken_out = false;
     TRY(wf_event_get(decide, run->row.namespace_name, number, &event));
     TRY(had_find(decide, run, event, &key, has_had_out));
     if (*has_had_out)
         return PAWL_OK;
-    TRY(wf_event_id_get(decide, run->row.namespace_name, event, &id));
-    const struct offer offer = {event, id.closed_us};
-    TRY(event_offer(decide, run, listeners, offer, is_taken_out));
-    if (*is_taken_out) {
+
+    TRY(wf_event_id_find(&decide->changes, run->row.namespace_name, event, &id_key, &id));
+    const struct offer offer = {event, number, id.closed_us, wf_event_is_used(run, &id)};
+    TRY(event_offer(decide, run, listeners, offer, &reception));
+    if (reception.verdict == FILTER_MATCHED) {
+        *is_taken_out = true;
+        for (size_t i = 0; i < listeners->count; i++)
+            if (listeners->all[i].has_taken)
+                TRY(wf_event_use_record(decide, run, wf_run_task(run, listeners->all[i].frame),
+                                        id_key, &id));
         TRY(had_note(decide, run, key));
         TRY(wf_value_receive(decide, run, event, &value));
         return taken_tell(decide, run, listeners, event, value);
     }
-    TRY(is_wanted_later(decide, run, listeners, offer, &is_wanted));
-    *is_taken_out = is_wanted;
-    return is_wanted ? arrive(decide, run, event, number, &nobody, has_had_out) : PAWL_OK;
+
+    const struct task *later;
+    TRY(later_taker_find(decide, run, listeners, offer, &later));
+    if (later != NULL) {
+        *is_taken_out = true;
+        TRY(wf_event_use_record(decide, run, later, id_key, &id));
+        return event_set_aside(decide, run, offer);
+    }
+
+    if (reception.verdict != FILTER_UNFIT)
+        return PAWL_OK;
+    return wf_unfit_type_list(decide, run, reception.task,
+                              value_map_string(event, BYTES_LITERAL("type")));
 }
 
 /* Asks for the rows that taking an event needs. Returns false if it is known to be large. */
@@ -288,9 +369,19 @@ static enum pawl_error arrival_take(struct decide *decide, struct run *run,
         ((struct pending_event *)run->row.arrivals.elements)[place];
     struct bytes event;
     TRY(wf_value_get(decide, run, arrival.value, &event));
-    TRY(event_offer(decide, run, listeners, (struct offer){event, 0}, is_taken_out));
-    if (!*is_taken_out)
+
+    const struct offer offer = {.event = event,
+                                .number = arrival.number,
+                                .is_used = run->reliving != NULL ? was_used(run) : arrival.is_used};
+    struct reception reception;
+    TRY(event_offer(decide, run, listeners, offer, &reception));
+    *is_taken_out = reception.verdict == FILTER_MATCHED;
+    if (reception.verdict == FILTER_DECLINED)
         return PAWL_OK;
+    if (!*is_taken_out)
+        return wf_unfit_signal_list(decide, run, reception.task, event);
+
+    TRY(wf_unfit_signal_unlist(decide, run, event));
     arrival_remove(run, place);
     TRY(taken_tell(decide, run, listeners, event, arrival.value));
     return mode_apply(decide, run, listeners, event, arrival.mode);
@@ -483,8 +574,10 @@ enum pawl_error wf_event_take_again(struct decide *decide, struct run *run, stru
     if (place < run->row.arrivals.count)
         return arrival_take(decide, run, &listeners, place, &is_taken);
     TRY(had_find(decide, run, event, &key, &has_had));
-    TRY(event_offer(decide, run, &listeners, (struct offer){event, 0}, &is_taken));
-    if (!is_taken)
+    struct reception reception;
+    TRY(event_offer(decide, run, &listeners,
+                    (struct offer){.event = event, .is_used = was_used(run)}, &reception));
+    if (reception.verdict != FILTER_MATCHED)
         return PAWL_E_CONFLICT;
     if (!has_had)
         TRY(had_note(decide, run, key));

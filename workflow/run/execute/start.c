@@ -2,6 +2,7 @@
  * tasks. */
 #include "workflow/run/execute/start.h"
 #include "proto/base/utf8.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/messages/traceparent.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
@@ -344,6 +345,18 @@ static enum pawl_error before_find(struct decide *decide, struct target *target)
     return PAWL_OK;
 }
 
+/* A run that an event has started counts from that event. */
+static void start_index_record(const struct decide *decide, struct run *run)
+{
+    const uint64_t index =
+        decide->command->event_index != 0 ? decide->command->event_index : decide->context->index;
+
+    if (run->definition->has_listen && decide->context->level >= LEVEL_MEANT_MESSAGES)
+        run->row.since_index = run->row.begun_index = index;
+    else if (run->definition->listens_since_run)
+        run->row.since_index = index;
+}
+
 static enum pawl_error run_make(struct decide *decide, const struct target *target, struct run *run)
 {
     *run = (struct run){.id = id128_is_none(target->id) ? wf_id_make(decide) : target->id};
@@ -370,9 +383,7 @@ static enum pawl_error run_make(struct decide *decide, const struct target *targ
     TRY(wf_run_begin(decide, run));
     TRY(wf_run_define(decide, run));
     TRY(wf_starter_record(decide, run));
-    if (run->definition->listens_since_run)
-        run->row.since_index = decide->command->event_index != 0 ? decide->command->event_index
-                                                                 : decide->context->index;
+    start_index_record(decide, run);
     return target->is_successor ? PAWL_OK : wf_quota_start(decide, target->namespace_name);
 }
 
@@ -499,6 +510,7 @@ static enum pawl_error continuation_inherit(struct decide *decide,
 
     /* Or a listen would take the published events again that an earlier run has had. */
     run->row.since_index = decide->context->index;
+    run->row.begun_index = 0;
     TRY(wf_code_begin(decide, run));
     struct code_row *code = run_code(&run->row);
     code->first = succession->first;

@@ -149,6 +149,10 @@ enum pawl_error wf_id_queue_release(struct decide *decide, struct run *run)
 {
     if (branch_place(&run->tokens->row) != BRANCH_QUEUED || run->row.is_held)
         return PAWL_OK;
+
+    /* The runs ahead of it were earlier, although they were open at its start. */
+    if (run_is_queued(&run->row) && run->row.begun_index != 0 && run->reliving == NULL)
+        run->row.begun_index = decide->context->index;
     run->row.ahead = none;
     TRY(wf_slot_request(decide, run));
     return run_awaits_slot(&run->row) ? PAWL_OK : wf_id_queue_begin(decide, run);

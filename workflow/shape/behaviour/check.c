@@ -11,6 +11,7 @@
 #include "workflow/shape/behaviour/exits.h"
 #include "workflow/shape/behaviour/races.h"
 #include "workflow/shape/behaviour/records.h"
+#include "workflow/shape/behaviour/restarts.h"
 #include "workflow/shape/behaviour/rounds.h"
 #include "workflow/shape/behaviour/texts.h"
 #include "workflow/shape/behaviour/unfilled.h"
@@ -131,6 +132,8 @@ enum pawl_error behaviour_check(struct compile *compile, struct data_flow *flow)
             TRY(caught_failure_check(&review, task));
         if (task->shares_context)
             TRY(races_check(&review, task));
+        if (task->kind == &task_listen)
+            TRY(restarts_check(&review, task));
         if (is_timed_listen(task))
             TRY(event_deadline_check(&review, task));
         if (!task->is_human)

@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/calls/function.h"
 #include "workflow/definition/calls/reads.h"
@@ -49,6 +50,7 @@ enum member {
     MEMBER_COMPENSATE_UNKNOWN,
     MEMBER_UNTIL,
     MEMBER_CORRELATE,
+    MEMBER_SINCE,
     MEMBER_WORKFLOW,
     MEMBER_VERSION,
     MEMBER_DETACH,
@@ -87,6 +89,7 @@ static const struct {
     [MEMBER_COMPENSATE_UNKNOWN] = {BYTES_INITIAL("compensateUnknown"), VALUE_BOOL},
     [MEMBER_UNTIL] = {BYTES_INITIAL("until"), VALUE_INTEGER},
     [MEMBER_CORRELATE] = {BYTES_INITIAL("correlate"), VALUE_MAP},
+    [MEMBER_SINCE] = {BYTES_INITIAL("since"), VALUE_STRING},
     [MEMBER_WORKFLOW] = {BYTES_INITIAL("workflow"), VALUE_STRING},
     [MEMBER_VERSION] = {BYTES_INITIAL("version"), VALUE_STRING},
     [MEMBER_DETACH] = {BYTES_INITIAL("detach"), VALUE_BOOL},
@@ -103,7 +106,7 @@ static const struct {
     [MEMBER_DATA_OMITTED] = {BYTES_INITIAL("dataOmitted"), VALUE_BOOL},
 };
 
-#define HAS(name) (1u << MEMBER_##name)
+#define HAS(name) (UINT64_C(1) << MEMBER_##name)
 #define LABELS    (HAS(NAME) | HAS(SOURCE))
 #define STEP_OPTIONS                                                                               \
     (HAS(TYPE) | HAS(AT_MOST_ONCE) | HAS(HARMLESS) | HAS(COMMIT) | HAS(COMPENSATE) |               \
@@ -112,13 +115,14 @@ static const struct {
 static const struct command_rule {
     const char *name;
     uint32_t task; /* enum code_task; 0: it is no operation */
-    uint32_t required, optional;
+    uint64_t required, optional;
 } command_rules[] = {
     [COMMAND_STEP] = {"step", CODE_STEP, HAS(ID),
                       LABELS | STEP_OPTIONS | HAS(ARGUMENTS) | HAS(CALL) | HAS(TIMEOUT) |
                           HAS(ATTEMPT_TIMEOUT) | HAS(RETRY)},
     [COMMAND_SLEEP] = {"sleep", CODE_SLEEP, HAS(ID) | HAS(UNTIL), LABELS},
-    [COMMAND_LISTEN] = {"listen", CODE_LISTEN, HAS(ID) | HAS(TYPE), LABELS | HAS(CORRELATE)},
+    [COMMAND_LISTEN] = {"listen", CODE_LISTEN, HAS(ID) | HAS(TYPE),
+                        LABELS | HAS(CORRELATE) | HAS(SINCE)},
     [COMMAND_HUMAN] = {"human", CODE_HUMAN, HAS(ID) | HAS(ARGUMENTS), LABELS},
     [COMMAND_CHILD] = {"child", CODE_CHILD, HAS(ID) | HAS(WORKFLOW),
                        LABELS | HAS(VERSION) | HAS(ARGUMENTS) | HAS(DETACH) | HAS(TIMEOUT) |
@@ -140,7 +144,7 @@ static const struct command_rule {
 
 struct members {
     struct bytes of[MEMBER_COUNT]; /* empty: absent */
-    uint32_t given;
+    uint64_t given;
 };
 
 static struct bytes text_of(const struct members *members, enum member member)
@@ -177,7 +181,7 @@ static enum pawl_error members_read(struct decide *decide, struct bytes event,
             return code_turn_reject(decide, "'%.*s' of a command has the wrong type",
                                     TEXT_OF(pair.key));
         members_out->of[i] = pair.value;
-        members_out->given |= 1u << i;
+        members_out->given |= UINT64_C(1) << i;
     }
     return PAWL_OK;
 }
@@ -194,12 +198,12 @@ static enum pawl_error kind_find(struct decide *decide, const struct members *me
         return code_turn_reject(decide, "'%.*s' is not a command", TEXT_OF(name));
 
     const struct command_rule *rule = &command_rules[kind];
-    const uint32_t missing = rule->required & ~members->given;
-    const uint32_t surplus = members->given & ~(rule->required | rule->optional | HAS(COMMAND));
+    const uint64_t missing = rule->required & ~members->given;
+    const uint64_t surplus = members->given & ~(rule->required | rule->optional | HAS(COMMAND));
     if ((missing | surplus) != 0)
         return code_turn_reject(
             decide, "the command '%s' %s '%.*s'", rule->name, missing != 0 ? "needs" : "takes no",
-            TEXT_OF(member_rules[__builtin_ctz(missing != 0 ? missing : surplus)].key));
+            TEXT_OF(member_rules[__builtin_ctzll(missing != 0 ? missing : surplus)].key));
 
     *kind_out = (enum code_command_kind)kind;
     return PAWL_OK;
@@ -415,6 +419,27 @@ static enum pawl_error correlation_check(struct decide *decide, struct bytes cor
     return PAWL_OK;
 }
 
+static enum pawl_error since_read(struct decide *decide, const struct members *members,
+                                  struct code_operation *operation)
+{
+    const struct bytes since = text_of(members, MEMBER_SINCE);
+    if ((members->given & HAS(SINCE)) == 0)
+        return PAWL_OK;
+    if (decide->context->level < LEVEL_MEANT_MESSAGES)
+        return code_turn_reject(decide,
+                                "'since' needs cluster version %d; finish the upgrade, and retry",
+                                LEVEL_MEANT_MESSAGES);
+
+    if (bytes_equal(since, BYTES_LITERAL("run")))
+        operation->since = SINCE_RUN;
+    else if (bytes_equal(since, BYTES_LITERAL("any")))
+        operation->since = SINCE_ANY;
+    else
+        return code_turn_reject(decide, "'since' must be 'any' or 'run', not '%.*s'",
+                                TEXT_OF(since));
+    return PAWL_OK;
+}
+
 static enum pawl_error event_type_check(struct decide *decide, struct bytes type)
 {
     if (type.size > 0 && type.size <= EVENT_TYPE_BYTES_MAX)
@@ -550,6 +575,7 @@ static enum pawl_error own_read(struct decide *decide, const struct run *run,
     case COMMAND_LISTEN:
         operation->correlation = members->of[MEMBER_CORRELATE];
         TRY(event_type_check(decide, operation->type));
+        TRY(since_read(decide, members, operation));
         return correlation_check(decide, operation->correlation);
     case COMMAND_HUMAN:
         return form_check(decide, command->value);

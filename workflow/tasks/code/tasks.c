@@ -116,7 +116,6 @@ static enum pawl_error fixed_adjust(struct compile *compile, const struct code_s
     tasks[CODE_TURN]->is_part = true;
     tasks[CODE_TURN]->records_arguments = false;
     tasks[CODE_SLEEP]->kind = &task_sleep;
-    tasks[CODE_LISTEN]->since = SINCE_RUN; /* which only a continuation sets */
     tasks[CODE_LISTEN]->may_discard = false;
     tasks[CODE_HUMAN]->is_human = true;
     tasks[CODE_SIGNAL]->kind = &task_code_signal;
@@ -347,6 +346,7 @@ static enum pawl_error listen_describe(const struct code_operation *operation, s
     for (struct node_pair pair; node_pair_next(&pairs, &pair);)
         TRY(key_describe(&pair, arena, &keys[filter->key_count++]));
     own->filters = filter;
+    own->since = (enum listen_since)operation->since;
     return PAWL_OK;
 }
 

@@ -24,6 +24,7 @@
 #include "workflow/tasks/code/dropped_work.h"
 #include "workflow/tasks/code/inputs.h"
 #include "workflow/tasks/code/lanes.h"
+#include "workflow/tasks/code/misdelivery.h"
 #include "workflow/tasks/code/omissions.h"
 #include "workflow/tasks/code/tasks.h"
 #include "workflow/tasks/code/unused_work.h"
@@ -365,7 +366,9 @@ static enum pawl_error rest_apply(struct decide *decide, struct run *run, const 
     struct code_row *code = run_code(&run->row);
     if (turn->signals.size > 0)
         TRY(signals_set(decide, code, turn->signals));
-    return turn->uncaught.size > 0 ? uncaught_halt(decide, run, turn->uncaught) : PAWL_OK;
+    if (turn->uncaught.size > 0)
+        TRY(uncaught_halt(decide, run, turn->uncaught));
+    return code_misdelivery_note(decide, run, turn->memo);
 }
 
 static void member_pack(struct buffer *out, const char *key, struct bytes value)

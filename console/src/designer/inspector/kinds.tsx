@@ -400,7 +400,8 @@ function FilterFields({ task: { path, body } }: FormProps) {
 }
 
 const SINCE_OPTIONS = [
-  ['', 'All kept events'],
+  ['', 'All kept events; ask about used ones'],
+  ['any', 'All kept events'],
   ['run', 'Events since the run started'],
   ['task', 'Events since this task started'],
 ] as const;

@@ -33,6 +33,7 @@ function compensationOf({ cause, interrupted, compensated }: Step): string {
 function reasonOf({ note, cause }: Step): string {
   if (note) return NOTES[note] ?? note;
   if (cause === 'unstarted') return 'The child did not start; the history has the cause';
+  if (cause === 'unfit') return 'A message of this type did not fit, and was ignored';
   if (cause === 'dropped') return 'The function ended without it';
   return 'The run ended during its clean-up, or after a commit';
 }

@@ -14,6 +14,7 @@ const CONDITIONS: Partial<Record<string, string>> = {
   'corrected-code': 'After correcting the code',
   'earlier-runtime': 'With a worker on the earlier runtime',
   'intended-change': 'If the change is intended',
+  'not-meant': 'If it is not meant for this run',
   'right-value': 'If it is right in this run',
   'always-right': 'If it is right in all runs',
 };

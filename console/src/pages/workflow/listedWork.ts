@@ -15,6 +15,7 @@ export interface WorkGroup {
 function kindOf({ note, cause }: Step): WorkKind {
   if (note) return 'note';
   if (cause === 'dropped' || cause === 'unfinished' || cause === 'unstarted') return 'unfinished';
+  if (cause === 'unfit') return 'unfinished';
   return cause ? 'done' : 'inDoubt';
 }
 

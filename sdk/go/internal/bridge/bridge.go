@@ -71,8 +71,6 @@ var (
 	Serves func(worker any, stepType string) bool
 	// FollowContinuations makes a *pawl.Workflow address the continuations of its run.
 	FollowContinuations func(workflow any)
-	// Recipient returns the *pawl.Workflow that gets the messages of a handle.
-	Recipient func(workflow any) any
 )
 
 // AsRejection turns the error of a rejected update into a *workflow.RejectedError. Package workflow

@@ -104,6 +104,7 @@ func (j *journal) next(inputs []*Event, isOwn bool) ([]byte, error) {
 		for _, each := range j.takeNewRenames() {
 			d.memo.ExtraMembers = append(d.memo.ExtraMembers, each.entry.Digest)
 		}
+		e.reportMisdelivery(&d.memo)
 		d.signals, d.state = e.signalTypes(), e.state
 		if err := j.pack(&d); err != nil {
 			return nil, err

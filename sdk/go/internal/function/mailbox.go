@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"container/list"
 	"encoding/json"
-	"fmt"
+	"slices"
 	"sort"
 
 	"pawl.example/pawl/internal/bridge"
@@ -38,6 +38,11 @@ type mailbox struct {
 	// unhandled has the unread signals and the unanswered updates, by order.
 	unhandled map[int]*Message
 	polls     map[string]*polls // by type
+
+	// The journal has yet to report these: the waits whose message Done has missed, and the types
+	// of the signals that were rejected.
+	missed []*Future
+	unfit  []string
 }
 
 // Next starts a wait for a message.
@@ -45,7 +50,8 @@ func (e *Execution) Next(messageType string, receiver *Receiver) *Future {
 	e.forbidInExpose()
 	if e.listeners == nil {
 		e.mailbox = mailbox{
-			map[string]*list.List{}, map[string][]*Message{}, map[int]*Message{}, map[string]*polls{},
+			listeners: map[string]*list.List{}, backlog: map[string][]*Message{},
+			unhandled: map[int]*Message{}, polls: map[string]*polls{},
 		}
 	}
 	e.supersede(messageType)
@@ -128,15 +134,33 @@ func (e *Execution) distribute(messageType string) {
 		message := queue[0]
 		if err := f.receiver.Check(message.data); err != nil {
 			e.Reject(message, "the data does not match its type: "+err.Error(), nil)
-			e.warn(fmt.Sprintf("a malformed %s was rejected; the history shows why", messageType))
+			if !f.receiver.IsUpdate && !e.IsSilent() { // The sender of an update gets the rejection.
+				e.unfit = append(e.unfit, messageType)
+			}
 			continue
 		}
 
 		e.stopListening(f)
 		e.stopTimer(f)
 		f.Message, f.Value, f.order, message.wait = message, message.data, message.order, f
-		e.warnIfHidden(f)
+		e.noteIfHidden(f)
 	}
+}
+
+// reportMisdelivery moves what the function has done to its messages into the memo of a turn. The
+// function is idle, so it has had the chance to look at a wait that it has kept.
+func (e *Execution) reportMisdelivery(m *memo) {
+	for _, f := range e.missed {
+		if m.RepeatedWait == nil && f.hidesMessage() {
+			m.RepeatedWait = &repeatedWait{Type: f.Name, Source: f.source}
+		}
+	}
+	for _, messageType := range e.unfit {
+		if !slices.Contains(m.UnfitMessages, messageType) {
+			m.UnfitMessages = append(m.UnfitMessages, messageType)
+		}
+	}
+	e.missed, e.unfit = nil, nil
 }
 
 // Reply answers an update.

@@ -6,8 +6,8 @@ package function
 //	for !stop.Next(ctx).Done() { work.Start(ctx, item).Wait() }
 //
 // A newer wait cannot take the signal instead: the program may have kept the older one, and recorded
-// histories depend on the order. Poll serves such a loop. For the loop above, the worker warns when
-// a loss is likely, and opens an incident when it is certain.
+// histories depend on the order. Poll serves such a loop. In the loop above, the run pauses once
+// a check has missed a message, and again if the function returns without that message.
 
 // polling is the state of a wait that the function may have abandoned.
 type polling int
@@ -23,8 +23,7 @@ type polls struct {
 	// The waits in each state. Each list can also have waits that have left its state.
 	polled, superseded []*Future
 	// hidden has the superseded waits that have taken a message since the last unsuccessful Done.
-	hidden    []*Future
-	hasWarned bool
+	hidden []*Future
 }
 
 // notePoll notes that Done has returned false for a wait.
@@ -41,6 +40,9 @@ func (e *Execution) notePoll(f *Future) {
 	for _, other := range p.hidden {
 		if other.hidesMessage() {
 			other.Message.isMissed = true
+			if !e.IsSilent() {
+				e.missed = append(e.missed, other)
+			}
 		}
 	}
 	p.hidden = nil
@@ -56,7 +58,7 @@ func (e *Execution) supersede(messageType string) {
 	for _, f := range p.polled {
 		if f.polling == polled {
 			f.polling, p.superseded = superseded, append(p.superseded, f)
-			e.warnIfHidden(f)
+			e.noteIfHidden(f)
 		}
 	}
 	p.polled = nil
@@ -64,17 +66,10 @@ func (e *Execution) supersede(messageType string) {
 
 func (f *Future) hidesMessage() bool { return f.polling == superseded && f.Message != nil }
 
-func (e *Execution) warnIfHidden(f *Future) {
-	if !f.hidesMessage() {
-		return
-	}
-
-	p := e.polls[f.Name]
-	if p.hidden = append(p.hidden, f); !p.hasWarned {
-		p.hasWarned = true
-		e.warn(f.source + ": an earlier wait, which the function only checked with Done, has taken " +
-			"the message " + f.Name + ", so later waits miss it; keep one future and check that, or " +
-			"use Poll in a new version")
+func (e *Execution) noteIfHidden(f *Future) {
+	if f.hidesMessage() {
+		p := e.polls[f.Name]
+		p.hidden = append(p.hidden, f)
 	}
 }
 

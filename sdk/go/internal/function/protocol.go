@@ -33,6 +33,7 @@ type Event struct {
 	Correlate json.RawMessage `json:"correlate,omitempty"`
 
 	Source            string          `json:"source,omitempty"`
+	Since             string          `json:"since,omitempty"`
 	Until             int64           `json:"until,omitempty"`
 	TimeoutMs         int64           `json:"timeoutMs,omitempty"`
 	AttemptTimeoutMs  int64           `json:"attemptTimeoutMs,omitempty"`
@@ -94,6 +95,15 @@ type memo struct {
 	// ExtraMembers has the digests of what looked like a rename on arrival, so under the same code.
 	ExtraMembers []string `json:"extraMembers,omitempty"`
 	Runtime      string   `json:"runtime"`
+	// The cluster pauses the run after the first of these, and lists the types in the second.
+	RepeatedWait  *repeatedWait `json:"repeatedWait,omitempty"`
+	UnfitMessages []string      `json:"unfitMessages,omitempty"`
+}
+
+// repeatedWait is a wait that hides a message from the later waits of its type.
+type repeatedWait struct {
+	Type   string `json:"type"`
+	Source string `json:"source"`
 }
 
 // Failure is the error of an operation whose retries are over.

@@ -666,7 +666,8 @@ class Workflow[Output = Any]:
         """Send an event to this workflow, which keeps it until it listens for it."""
         answer: api.EventReceipt = self._client._request(
             "signal", "POST", f"{self._path}/signals",
-            signal_of(type, data) | _given(id=id, source=source), idempotency_key=idempotency_key,
+            signal_of(type, data) | _given(id=id, source=source), headers=self._own_run,
+            idempotency_key=idempotency_key,
         )
         return answer
 
@@ -713,7 +714,8 @@ class Workflow[Output = Any]:
         after about `timeout` seconds. A call with the error's `idempotency_key` waits again.
         """
         event = _given(type=type, data=data, id=id, source=source)
-        return self._ask(f"{self._path}/signals", event, timeout, idempotency_key)
+        path = f"{self._path}/signals"
+        return self._ask(path, event, self._own_run, timeout, idempotency_key)
 
     def update[Input, T](
         self, update: DeclaredUpdate[Input, T], data: Input, *, timeout: float | None = None,
@@ -724,7 +726,7 @@ class Workflow[Output = Any]:
         Raises Rejected if the handler rejects the update, and otherwise as `signal_and_wait` does.
         """
         path, event = f"{self._path}/signals", signal_of(update, data)
-        reply = self._ask(path, event, timeout, idempotency_key)
+        reply = self._ask(path, event, self._own_run, timeout, idempotency_key)
         return cast(T, convert(reply, update._reply_type, "reply"))
 
     def update_with_start[Input, T](
@@ -740,7 +742,7 @@ class Workflow[Output = Any]:
         """
         path = f"workflows/{segment(self.id)}/signal-with-start"
         body = _with_start(signal_of(update, data), definition, version, input, on_reuse, baggage)
-        reply = self._ask(path, body, timeout, idempotency_key)
+        reply = self._ask(path, body, {}, timeout, idempotency_key)
         return cast(T, convert(reply, update._reply_type, "reply"))
 
     @overload
@@ -765,7 +767,7 @@ class Workflow[Output = Any]:
         if fresh:
             shown = self._fresh_state(self._client._timeout if timeout is None else timeout)
         elif timeout is None:
-            shown = self._client._request("state", "GET", self._path)
+            shown = self._client._request("state", "GET", self._path, headers=self._own_run)
         else:
             raise ValueError("state takes a timeout only with fresh=True")
 
@@ -781,7 +783,8 @@ class Workflow[Output = Any]:
         while True:
             remaining = deadline - time.monotonic()
             answer = self._client._request(
-                "fresh-state", "GET", f"{self._path}/state", wait=_WAIT, until=deadline
+                "fresh-state", "GET", f"{self._path}/state", headers=self._own_run, wait=_WAIT,
+                until=deadline,
             )
             if answer["fresh"]:
                 return answer
@@ -794,20 +797,21 @@ class Workflow[Output = Any]:
             time.sleep(max(min(pause, deadline - time.monotonic()), 0))
 
     def _ask(
-        self, path: str, body: Any, timeout: float | None, idempotency_key: str | None
+        self, path: str, body: Any, headers: Mapping[str, str], timeout: float | None,
+        idempotency_key: str | None,
     ) -> Any:
         key, deadline, pacer = idempotency_key or str(uuid.uuid4()), _deadline(timeout), Pacer()
         while True:
             remaining = deadline - time.monotonic()
             answer = self._client._request(
-                "signal-and-wait", "POST", path, body, query={"reply": True},
+                "signal-and-wait", "POST", path, body, query={"reply": True}, headers=headers,
                 wait=_WAIT, idempotency_key=key, until=deadline,
             )
             if answer["replied"]:
                 return answer.get("reply")
             if remaining <= 0:
                 detail = f"workflow {self.id!r} has the signal, but no reply after {timeout} s"
-                detail += self._waits(self._path, timeout)
+                detail += self._waits(f"runs/{answer['run']}", timeout)
                 error = PawlError(detail, code="TIMEOUT", retryable=True)
                 error.outcome, error.idempotency_key = "accepted", key
                 raise error

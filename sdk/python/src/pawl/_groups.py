@@ -26,7 +26,8 @@ _COMBINABLE = re.compile(
 )
 # A name that is not valid must get the error of its own request.
 _NAMESPACE = re.compile(r"[A-Za-z0-9][A-Za-z0-9-]{0,62}")
-_PER_CALL = {"Idempotency-Key": "idempotencyKey", "Traceparent": "traceparent"}
+_PER_CALL = {"Idempotency-Key": "idempotencyKey", "Traceparent": "traceparent",
+             "Pawl-Started-Run": "startedRun"}
 
 
 def is_combinable(request: Request) -> bool:

@@ -179,7 +179,11 @@ def test_a_handle_spares_the_other_starts_of_its_id(client, wait_until):
         with pytest.raises(pawl.PawlError) as caught:
             first.cancel()
         assert caught.value.reason == "run-finished"
-        assert first.signal("note")["run"] == second.run
+        with pytest.raises(pawl.PawlError) as caught:
+            first.signal("note")
+        assert caught.value.reason == "run-finished"
+        assert first.state(fresh=True) is None
+        assert second.signal("note")["run"] == second.run
         assert client.workflow("team").terminate()["run"] == second.run
 
 

@@ -59,9 +59,12 @@ def test_a_wait_without_an_end_is_an_error():
 
 
 @pytest.mark.parametrize("cancels", [False, True])
-def test_a_lost_wait_that_takes_a_signal_is_reported(caplog, cancels):
+def test_a_wait_behind_one_that_has_lost_a_race_pauses_the_run(cancels):
+    async def approval():
+        return await go()
+
     async def flow(ctx, _):
-        lost = asyncio.ensure_future(go())
+        lost = asyncio.ensure_future(approval())
         await asyncio.wait([lost], timeout=1)
         if cancels:
             lost.cancel()
@@ -71,8 +74,51 @@ def test_a_lost_wait_that_takes_a_signal_is_reported(caplog, cancels):
         run = box.start("flow")
         box.skip(timedelta(seconds=2))
         run.signal(go, 1)
+        if not cancels:
+            with pytest.raises(pawl.PawlError, match="an earlier wait is still open"):
+                run.result()
+            run.retry(accept=True)
         assert run.result() == [1 if cancels else None, None]
-    assert caplog.text.count("to an earlier wait") == (not cancels)
+
+
+def test_waits_that_the_function_still_uses_take_signals_in_order():
+    async def branch(ctx, delay):
+        await ctx.sleep(delay)
+        return await go()
+
+    async def flow(ctx, _):
+        kept = []
+        for number in range(2):
+            kept.append(asyncio.create_task(go()))
+            await note(number)
+        return await asyncio.gather(*kept, branch(ctx, 1), branch(ctx, 2))
+
+    with sandbox(flow) as box:
+        run = box.start("flow")
+        box.skip(timedelta(seconds=3))
+        for number in range(4):
+            run.signal(go, number)
+        assert run.result() == [0, 1, 2, 3]
+
+
+@pytest.mark.parametrize("since", [None, "any", "run"])
+def test_an_event_that_an_earlier_run_has_taken(since):
+    approved = pawl.event("approved", int, since=since)
+
+    async def flow(ctx, _):
+        return await approved({"subject": "trip"}, timeout=60)
+
+    with sandbox(flow) as box:
+        first = box.start("flow")
+        box.publish(approved, 20, subject="trip")
+        assert first.result() == 20
+
+        second = box.start("flow")
+        if since is None:
+            with pytest.raises(pawl.PawlError, match="has already taken the event"):
+                second.result()
+            second.retry()
+        assert second.result() == (20 if since == "any" else None)
 
 
 def test_polling_takes_every_signal(caplog):
@@ -89,15 +135,14 @@ def test_polling_takes_every_signal(caplog):
         assert (run.result(), caplog.text) == ([None, 0, 1, 2, None], "")
 
 
-def test_polling_with_new_tasks_is_reported_without_any_signal(caplog):
+def test_polling_with_new_tasks_pauses_the_run_without_any_signal():
     async def flow(ctx, _):
         for number in range(3):
             if not asyncio.create_task(go()).done():
                 await note(number)
 
-    with sandbox(flow) as box:
+    with sandbox(flow) as box, pytest.raises(pawl.PawlError, match="an earlier wait is still open"):
         box.start("flow").result()
-    assert "await the signal with timeout=0" in caplog.text
 
 
 @pytest.mark.parametrize("options", [{}, {"retries": 0}, {"at_most_once": True}])

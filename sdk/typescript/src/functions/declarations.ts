@@ -38,6 +38,14 @@ export interface DeclaredUpdate<Data, Reply> extends Message<Data, Reply> {
 /** Maps paths in a CloudEvent, such as `subject` or `data.order.id`, to the required values. */
 export type Correlation = Readonly<Record<string, string | number | boolean>>;
 
+export interface EventDeclarationOptions {
+  /**
+   * By default, a wait pauses its run at an event that an earlier run of the function has taken.
+   * With `any` it takes such an event, and with `run` it ignores all from before its run.
+   */
+  since?: 'any' | 'run';
+}
+
 /** Waits for a published event. Returns its data, true if it has none, or undefined after the timeout. */
 export interface DeclaredEvent<Data> {
   (correlation: Correlation): Promise<Data>;
@@ -107,7 +115,7 @@ export function signal<Data = unknown>(
   const call = (options?: Timeout): Promise<unknown> => {
     const scope = Scope.current(type);
     const timer = timerOf(scope.execution, options, call);
-    return scope.execution.receive(scope, type, schema, timer);
+    return scope.execution.receive(scope, type, schema, timer, call);
   };
   const message = { hasReply: false, schema } as const;
   return Object.assign(call as () => Promise<Data>, { type, '~message': message });
@@ -125,9 +133,13 @@ export function update<Data = unknown, Reply = unknown>(
 /** Declares a published event. Its data is not checked. */
 export function event<Data = unknown>(
   type: string & Reject<Unsupported<Data> | Null<Data>>,
+  { since }: EventDeclarationOptions = {},
 ): DeclaredEvent<Data> {
   const name = type.replace(/[/~]/g, '.');
   checkName('event', name);
+  if (![undefined, 'any', 'run'].includes(since)) {
+    throw invalid(`since of the event ${type} must be 'any' or 'run'`);
+  }
   const call = (correlation: Correlation, options?: Timeout): Promise<unknown> => {
     const scope = Scope.current(name);
     const values = Object.values(correlation ?? {});
@@ -140,7 +152,7 @@ export function event<Data = unknown>(
     }
 
     const source = lineOf(scope.execution, call);
-    const command = { command: 'listen', name, source, type, correlate: { ...correlation } };
+    const command = { command: 'listen', name, source, type, correlate: { ...correlation }, since };
     const read = (received: unknown): unknown => (received as Json | null)?.data ?? true;
     const timer = timerOf(scope.execution, options, call);
     return scope.execution.operate(scope, command, { read, timer });

@@ -16,7 +16,7 @@ import { Mailbox } from './mailbox.js';
 import type { Command, Input } from './protocol.js';
 import { describeRename, type Rename, renames } from './renames.js';
 import { Scope } from './scope.js';
-import { framesOf, type Site, sourcesOf } from './source.js';
+import { callerOf, framesOf, type Site, sourcesOf } from './source.js';
 import { callBody, Unrecorded } from './unrecorded.js';
 import { checked, parsed } from './values.js';
 import { Wait } from './wait.js';
@@ -151,6 +151,7 @@ export class Execution {
     let error: StepFailedError | undefined;
     await this.#run(() => (error = this.#apply(input)));
     this.conclusion.noteIdle();
+    this.mailbox.endInput(this.#inputs);
     if (this.conclusion.isEnding && this.conclusion.handlers > 0 && !this.canResume()) {
       // No signal is delivered any more, so the conditions of the handlers cannot come true.
       await this.#run(() => this.#root.interrupt(new CancelledError('scope')));
@@ -207,18 +208,15 @@ export class Execution {
     type: string,
     schema: Schema<unknown> | undefined,
     timer: Timer | undefined,
+    callee: (...parameters: never[]) => unknown,
   ): Promise<unknown> {
     return this.#wait(scope, timer, undefined, (wait) => {
-      if (this.mailbox.hasWaiterBefore(type, this.#inputs)) {
-        this.warnOnce(
-          `the signal ${type}`,
-          'an earlier wait is still open and receives the next signal, also if it has lost a ' +
-            'Promise.race; pass timeoutMs, or use ctx.on',
-        );
+      if (!this.isReplaying && this.mailbox.hasWaiterBefore(type, this.#inputs)) {
+        this.mailbox.noteRepetition(type, callerOf(callee));
       }
       // A signal without data must differ from a timeout in a condition.
       const take = (data: unknown): void => wait.resolve(data ?? true);
-      const waiter = { schema, since: this.#inputs, take };
+      const waiter = { schema, since: this.#inputs, take, promise: wait.promise };
       wait.onEnd.push(this.mailbox.addWaiter(type, waiter));
     });
   }
@@ -261,7 +259,7 @@ export class Execution {
       scope.close();
     };
     const take = (data: unknown, signal: string): void => void answer(data, signal);
-    const remove = this.mailbox.setHandler(type, { schema, take });
+    const remove = this.mailbox.setHandler(type, { schema, take, hasReply });
     return () => {
       if (this.checkActive()) remove();
     };
@@ -508,10 +506,7 @@ export class Execution {
     }
 
     this.issue({ command: 'reject', signal, message: result.problem });
-    this.warnOnce(
-      `the signal ${type}`,
-      'malformed data was dropped; the history of its run shows why',
-    );
+    if (!receiver.hasReply && !this.isReplaying) this.mailbox.noteUnfit(type);
   }
 
   #cancel(): void {

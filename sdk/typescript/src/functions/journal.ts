@@ -304,7 +304,11 @@ export class Journal {
 
     // What looks like a rename on arrival is recorded, so that unchanged code replays it.
     const extraMembers = this.#takeNewRenames().map(({ digest }) => digest);
-    const memo = { runtime: runtime(), ...(extraMembers.length > 0 && { extraMembers }) };
+    const memo = {
+      runtime: runtime(),
+      ...(extraMembers.length > 0 && { extraMembers }),
+      ...this.execution.mailbox.takeMemo(),
+    };
     text += `,"memo":${JSON.stringify(memo)}`;
 
     [this.#signals, this.#state] = [signals, state];

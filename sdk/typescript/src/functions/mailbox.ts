@@ -1,19 +1,32 @@
 /** The waiters and handlers of a function's signals. The signals themselves wait in the cluster. */
 import type { Schema } from '../worker/step.js';
+import { isUnread } from './wait.js';
 
 export interface Receiver {
   readonly schema: Schema<unknown> | undefined;
   readonly take: (data: unknown, signal: string) => void;
+  /** Whether the sender learns of a rejection. */
+  readonly hasReply?: boolean;
 }
 
 interface Waiter extends Receiver {
   /** The number of the input that started the wait. */
   readonly since: number;
+  readonly promise: Promise<unknown>;
+}
+
+/** What a turn reports to the cluster, which pauses the run or lists the messages. */
+interface MailboxMemo {
+  repeatedWait?: { type: string; source: string | undefined };
+  unfitMessages?: string[];
 }
 
 export class Mailbox {
   #waiters: Map<string, Set<Waiter>> | undefined;
   #handlers: Map<string, Receiver> | undefined;
+  /** The line of each type's latest wait, if that has started behind another in this input. */
+  #repetitions: Map<string, string | undefined> | undefined;
+  #memo: MailboxMemo | undefined;
 
   types(): string[] {
     const awaited = this.#waiters ? [...this.#waiters.keys()] : [];
@@ -33,6 +46,35 @@ export class Mailbox {
   hasWaiterBefore(type: string, input: number): boolean {
     const [oldest] = this.#waiters?.get(type) ?? [];
     return oldest !== undefined && oldest.since < input;
+  }
+
+  noteRepetition(type: string, source: string | undefined): void {
+    (this.#repetitions ??= new Map()).set(type, source);
+  }
+
+  /**
+   * Finds a wait that has started behind one which may have lost a race, and would take its signal.
+   * Until the function is idle, it can still end the earlier wait. Nothing has raced an unread one.
+   */
+  endInput(input: number): void {
+    for (const [type, source] of this.#repetitions ?? []) {
+      const [oldest, next] = this.#waiters?.get(type) ?? [];
+      if (oldest && next && oldest.since < input && !isUnread(oldest.promise)) {
+        (this.#memo ??= {}).repeatedWait ??= { type, source };
+      }
+    }
+    this.#repetitions = undefined;
+  }
+
+  noteUnfit(type: string): void {
+    const types = ((this.#memo ??= {}).unfitMessages ??= []);
+    if (!types.includes(type)) types.push(type);
+  }
+
+  takeMemo(): MailboxMemo | undefined {
+    const memo = this.#memo;
+    this.#memo = undefined;
+    return memo;
   }
 
   /** Returns a function that removes the waiter. */

@@ -131,9 +131,11 @@ static bool is_there_for(const struct event_id_row *id, const struct task_frame 
     return id->closed_us == 0 || frame->started_us < id->closed_us;
 }
 
-/* The oldest event at a topic that is there for a task, and that its run has not had. */
+/* The oldest event at a topic that is there for a task, and that its run has not had. After an
+ * operator's retry, the task passes the events that a run has used. */
 static struct event_number oldest_at(const struct page *page, struct id128 run,
-                                     const struct task_frame *frame, struct topic topic)
+                                     const struct task_frame *frame, struct topic topic,
+                                     bool ignores_used)
 {
     enum { EVENTS_MAX = 128 };
     struct row rows[EVENTS_MAX];
@@ -144,7 +146,8 @@ static struct event_number oldest_at(const struct page *page, struct id128 run,
         struct event_id_row id;
         struct bytes event;
         if (event_before(page, number, &event) && !has_had(page, run, event) &&
-            id_before(page, event, &id) && is_there_for(&id, frame))
+            id_before(page, event, &id) && is_there_for(&id, frame) &&
+            !(ignores_used && id.uses.count > 0))
             return number;
     }
     return (struct event_number){UINT64_MAX, 0};
@@ -174,7 +177,9 @@ static void order_check(const struct page *page, struct id128 run, const struct 
         timely_count++;
         const struct listening_filter *filters = listening.filters.elements;
         for (size_t k = 0; k < listening.filters.count; k++)
-            if (event_number_is_before(oldest_at(page, run, frame, filters[k].topic), known.number))
+            if (event_number_is_before(
+                    oldest_at(page, run, frame, filters[k].topic, listening.ignores_used),
+                    known.number))
                 sim_fail(page->sim, "P7", "entry %llu: %.*s takes an event before an earlier one",
                          (ull)page->index, (int)row->workflow_id.size,
                          (const char *)row->workflow_id.data);

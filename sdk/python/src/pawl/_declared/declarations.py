@@ -8,7 +8,7 @@ import types
 import typing
 from collections.abc import Callable, Coroutine, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Self, overload
+from typing import Any, Literal, Self, overload
 
 from pawl._annotations import hint, signature
 from pawl._declared.operations import Duration, Json, Operation, converter, given, milliseconds
@@ -390,17 +390,27 @@ class DeclaredEvent[Output](Declaration):
 
 
 @overload
-def event(type: str) -> DeclaredEvent[Any]: ...
+def event(type: str, *, since: Literal["any", "run"] | None = None) -> DeclaredEvent[Any]: ...
 
 
 @overload
-def event[A](type: str, data: type[A]) -> DeclaredEvent[A]: ...
+def event[A](
+    type: str, data: type[A], *, since: Literal["any", "run"] | None = None
+) -> DeclaredEvent[A]: ...
 
 
-def event(type: str, data: Any = Any) -> DeclaredEvent[Any]:
-    """Declare a published event, and the type to which its data is converted."""
+def event(
+    type: str, data: Any = Any, *, since: Literal["any", "run"] | None = None
+) -> DeclaredEvent[Any]:
+    """Declare a published event, and the type to which its data is converted.
+
+    A wait pauses its run at an event that an earlier run of the function has taken. With
+    `since="any"` it takes such an event, and with `"run"` it ignores all from before its run.
+    """
     check_supported(data, f"the data of {type}")
-    return DeclaredEvent("event", type, data, type=type)
+    if since not in (None, "any", "run"):
+        raise ValueError(f"since of the event {type} must be 'any' or 'run', not {since!r}")
+    return DeclaredEvent("event", type, data, type=type, since=since)
 
 
 def signal_of(

@@ -1,6 +1,5 @@
 """Checks what a function is about to do. A replay skips these checks."""
 
-import asyncio
 import functools
 from collections.abc import Callable
 from typing import Any
@@ -48,29 +47,11 @@ class Checks:
     def __init__(self, check_served: Callable[[Any], None]) -> None:
         self.workflow_id = ""
         self._check_served = check_served
-        self._has_warned_of_wait = False
         self._has_warned_of_clean_up = False
 
     def check_declaration(self, operation: Operation[Any]) -> None:
         _check_result(operation.declaration._result_type, operation.name)
         self._check_served(operation.declaration)
-
-    def warn_of_earlier_wait(self, earlier: Operation[Any]) -> None:
-        if self._has_warned_of_wait:
-            return
-        self._has_warned_of_wait = True
-        self.warn(f"has given the signal {earlier.name} to an earlier wait ({earlier.source}) "
-                  "while a later one is open; cancel a wait that has lost a race, or pass timeout=")
-
-    def check_repeated_wait(self, earlier: Operation[Any], later: Operation[Any]) -> None:
-        """Warn of a loop that polls with a new task each time, before it has lost a signal."""
-        task = asyncio.current_task()
-        is_poll = earlier.source == later.source and task and task.get_coro() is later
-        if is_poll and not self._has_warned_of_wait:
-            self._has_warned_of_wait = True
-            self.warn(f"waits for the signal {later.name} again ({later.source}), but that signal "
-                      "goes to an earlier wait, which is still open; keep one task, or await the "
-                      "signal with timeout=0")
 
     def warn_of_unshielded(self, source: str) -> None:
         if self._has_warned_of_clean_up:

@@ -88,7 +88,7 @@ def describe(operation: Operation[Any], calls: Container[str], started_by: str) 
                              workflowId=use.get("workflowId"), commit=use.get("commit"))
         case "event", _:
             command = {"command": "listen", "type": use["type"],
-                       "correlate": arguments["correlate"]}
+                       "correlate": arguments["correlate"], **given(since=use.get("since"))}
         case "human", _:
             task = given(**arguments, form=use.get("form"))
             task.pop("timeoutMs", None)

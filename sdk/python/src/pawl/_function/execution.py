@@ -133,7 +133,7 @@ class Execution:
         members["memo"] = given(defaults=self._program.defaults.take_unrecorded() or None,
                                 extraMembers=turn.extra_members or None,
                                 twins=self._program.twins.take_unrecorded() or None,
-                                runtime=RUNTIME)
+                                runtime=RUNTIME, **self._program.misdelivery.take_memo())
         if turn.number == 1:
             members["rules"] = RULES
         if "oversizedState" in members:

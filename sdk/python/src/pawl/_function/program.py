@@ -40,6 +40,7 @@ from pawl._function.errors import (
 from pawl._function.late_work import LateWork, is_reversible
 from pawl._function.loop import Loop
 from pawl._function.losers import Losers, Work
+from pawl._function.misdelivery import Misdelivery, Waiter
 from pawl._function.operations import Open, Operations
 from pawl._function.tasks import Task, count_wait, current_lineage, outlast_cancels
 from pawl._function.twins import Twins
@@ -53,8 +54,6 @@ from pawl._values.sets import has_sets, with_sorted_sets
 _CONVERSION_ERRORS = (ValueError, TypeError, LookupError, AttributeError, ArithmeticError)
 _MESSAGE_CHARACTERS_MAX = 256
 _MALFORMED = object()
-# The last member identifies the input during which the wait started.
-_Waiter = tuple["asyncio.Future[Any]", Operation[Any], Callable[[Any], None], str]
 
 
 class _Continuation(BaseException):
@@ -90,6 +89,7 @@ class Program:
         self.operations = Operations()
         self.defaults = Defaults()
         self.twins = Twins()
+        self.misdelivery = Misdelivery()
         self.renames: list[Rename] = []  # in the values of the current input
         self.exposed: Callable[[], object] | None = None
         self.exposed_at = ""  # the source line
@@ -107,7 +107,7 @@ class Program:
         self._root: Task | None = None
         self._handlers: dict[str, tuple[Declaration, Callable[..., Any]]] = {}
         self._running_handlers: dict[Task, None] = {}
-        self._waiters: dict[str, collections.deque[_Waiter]] = {}
+        self._waiters: dict[str, collections.deque[Waiter]] = {}
         self._conditions: dict[asyncio.Future[Any], Callable[[], object]] = {}
 
         self._is_cancelled = False
@@ -183,6 +183,7 @@ class Program:
                 self.operations.open.pop(input["id"]).finish(input)
 
         self._run_until_idle()
+        self.misdelivery.end_input()
         self._finish_if_done()
 
     def _start(self, input: Json) -> None:
@@ -230,7 +231,7 @@ class Program:
 
     def _receive(self, input: Json) -> None:
         queue = self._waiters.get(input["type"])
-        declaration = queue[0][1].declaration if queue else self._handlers[input["type"]][0]
+        declaration = queue[0].operation.declaration if queue else self._handlers[input["type"]][0]
         is_update = isinstance(declaration, DeclaredUpdate)
         try:
             value = input.get("value")
@@ -239,13 +240,12 @@ class Program:
             self._refuse(input, f"the data of {input['type']} is invalid: {error}")
             if not self.is_replaying:
                 self.checks.warn(f"has rejected a message {input['type']}: {error}")
+                if not is_update:  # The sender of an update gets the rejection.
+                    self.misdelivery.note_unfit(input["type"])
             return
 
         if queue:
-            _, operation, resume, since = queue[0]
-            if since != queue[-1][3] and not self.is_replaying:
-                self.checks.warn_of_earlier_wait(operation)
-            resume(data)
+            queue[0].resume(data)
             return
         task = self.loop.create_task(self._handle(input, data), context=self._variables.copy())
         self._running_handlers[task] = None
@@ -548,6 +548,7 @@ class Program:
                 ) from None
             if not self.is_replaying:
                 self.checks.warn(f"has ignored an event {operation.name}: {error}")
+                self.misdelivery.note_unfit(use["type"])
             return _MALFORMED
 
     async def _wait_for_signal(self, operation: Operation[Any]) -> Any:
@@ -555,10 +556,10 @@ class Program:
         if type in self._handlers:
             self.loop.reject(f"{type} has a handler, so the function cannot also await it")
         future = self.loop.create_future()
-        waiter = future, operation, self._late_work.bind(future.set_result), self._place
+        waiter = Waiter(future, operation, self._late_work.bind(future.set_result), self._place)
         queue = self._waiters.setdefault(type, collections.deque())
-        if queue and queue[-1][3] != self._place and not self.is_replaying:
-            self.checks.check_repeated_wait(queue[-1][1], operation)
+        if not self.is_replaying:
+            self.misdelivery.note_wait(queue, waiter)
         queue.append(waiter)
         try:
             return await self._wait(future, operation.arguments.get("timeoutMs"), operation.source)

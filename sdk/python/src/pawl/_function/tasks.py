@@ -87,6 +87,7 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
     waiters = 0
     is_error_read = False
     has_open_operation = False
+    is_polled = False  # It is one operation, which the function has only checked with `done`.
     has_met_cancel = False  # Unlike `cancelling`, it stays set after `uncancel`.
     _is_error_owed = False
     _is_interrupted = False
@@ -189,6 +190,11 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
             self.branch.is_unread = True
         return count
 
+    def done(self) -> bool:
+        if self._is_unawaited_operation and is_application(sys._getframe(1).f_code.co_filename):
+            self.is_polled = True
+        return super().done()
+
     def result(self) -> Any:
         self._note_read()
         return super().result()
@@ -204,7 +210,7 @@ class Task(Numbered, Shieldable, asyncio.Task[Any]):
         return super().__await__()
 
     def _note_awaited(self) -> None:
-        self.branch.is_unread = self._is_unawaited_operation = False
+        self.branch.is_unread = self._is_unawaited_operation = self.is_polled = False
 
     def _note_read(self) -> None:
         self._note_awaited()

@@ -111,7 +111,11 @@ public final class Workflow<O extends @Nullable Object> {
 
   /** Returns a request that excludes other starts of a function under the same ID. */
   private Request ownRequest(String operation, String method, String suffix) {
-    return request(operation, method, suffix, MEMBERS)
+    return ownRequest(operation, method, suffix, MEMBERS);
+  }
+
+  private Request ownRequest(String operation, String method, String suffix, List<String> members) {
+    return request(operation, method, suffix, members)
         .startedRun(run == null ? followedRun() : null);
   }
 
@@ -173,7 +177,7 @@ public final class Workflow<O extends @Nullable Object> {
 
     JsonNode waits;
     try {
-      waits = caller.peek(request("why", "GET", "/why", MEMBERS)).path("waits");
+      waits = caller.peek(ownRequest("why", "GET", "/why")).path("waits");
     } catch (PawlException e) {
       return "";
     }
@@ -260,7 +264,7 @@ public final class Workflow<O extends @Nullable Object> {
 
   private Request signalRequest(String operation, Event event) {
     return event
-        .applyTo(request(operation, "POST", "/signals", RECEIPT))
+        .applyTo(ownRequest(operation, "POST", "/signals", RECEIPT))
         .json(event.body(caller.codec()));
   }
 
@@ -358,7 +362,7 @@ public final class Workflow<O extends @Nullable Object> {
   }
 
   private <T> @Nullable T stateAs(Type type) {
-    Request request = request("state", "GET", "", MEMBERS);
+    Request request = ownRequest("state", "GET", "");
     return stateIn(request, caller.call(request), type);
   }
 
@@ -379,7 +383,8 @@ public final class Workflow<O extends @Nullable Object> {
 
   private <T> @Nullable T freshStateAs(Type type, Duration timeout) {
     long limit = limitOf(timeout);
-    Request request = request("state", "GET", "/state", List.of("run", "fresh")).waitUntil(limit);
+    Request request =
+        ownRequest("state", "GET", "/state", List.of("run", "fresh")).waitUntil(limit);
     Pacer pacer = new Pacer();
 
     JsonNode answer = caller.call(request);

@@ -77,7 +77,10 @@ class BackgroundJobTest {
 
     first.terminate();
     assertEquals("run-finished", assertThrows(PawlException.class, first::cancel).reason());
-    assertEquals(second.started().run(), first.signal(new Event("note")).run());
+    Event note = new Event("note");
+    assertEquals(
+        "run-finished", assertThrows(PawlException.class, () -> first.signal(note)).reason());
+    assertEquals(second.started().run(), second.signal(note).run());
   }
 
   @Test

@@ -8,7 +8,6 @@ import static example.pawl.FunctionTest.function;
 import static example.pawl.FunctionTest.inputs;
 import static example.pawl.FunctionTest.start;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -213,13 +212,31 @@ class FunctionWarningTest {
   }
 
   @Test
+  void aCheckThatMissesASignalPausesTheRun(Sandbox box) {
+    var run =
+        start(
+            box,
+            (ctx, input) -> {
+              while (!ctx.next(A).isDone()) {
+                ctx.sleep(HOUR);
+              }
+              return null;
+            });
+    run.signal(A.with("1"));
+    assertTrue(
+        assertThrows(RuntimeException.class, run::result)
+            .getMessage()
+            .contains("an earlier wait is still open"));
+  }
+
+  @Test
   void aSignalThatChecksHaveMissedIsAnIncidentThatAPollRepairs(Sandbox box) {
     AtomicInteger release = new AtomicInteger(1);
     var run =
         start(
             box,
             (ctx, input) -> {
-              for (int i = 0; i < 4 && !ctx.next(A).isDone(); i++) {
+              for (int i = 0; !ctx.next(A).isDone() && i < 1; i++) {
                 ctx.sleep(HOUR);
               }
               return release.get() == 1 ? null : drain(ctx);
@@ -229,7 +246,6 @@ class FunctionWarningTest {
         assertThrows(WorkflowCodeException.class, run::result)
             .getMessage()
             .contains("have missed"));
-    assertNotEquals(0, count("only checked with isDone"));
 
     release.set(2);
     run.retry();

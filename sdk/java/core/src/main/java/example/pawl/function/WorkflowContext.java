@@ -178,6 +178,9 @@ public final class WorkflowContext {
     ObjectNode command =
         Values.command("listen").put("name", event.name()).put("type", event.name());
     command.set("correlate", program.encode(correlation));
+    if (event.since != null) {
+      command.put("since", event.since == EventType.Since.ANY ? "any" : "run");
+    }
     return future(
         program
             .operations()

@@ -39,6 +39,7 @@ final class CallGroup {
       item.put("waitMs", attempt.waitMs());
       item.computeIfAbsent("idempotencyKey", name -> header(attempt, "Idempotency-Key"));
       item.computeIfAbsent("traceparent", name -> header(attempt, name));
+      item.computeIfAbsent("startedRun", name -> header(attempt, "Pawl-Started-Run"));
       if (attempt.body() != null) {
         item.put("body", Json.raw(attempt.body()));
       }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 final class Combiner {
   private static final long GROUP_DELAY_MS = 1;
   private static final Set<String> PER_CALL_HEADERS =
-      Set.of("Idempotency-Key", "traceparent", "Prefer", "Content-Type");
+      Set.of("Idempotency-Key", "traceparent", "Pawl-Started-Run", "Prefer", "Content-Type");
 
   private static final Pattern NAMESPACE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9-]{0,62}");
 

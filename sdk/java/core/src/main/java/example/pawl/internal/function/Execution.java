@@ -171,6 +171,7 @@ public final class Execution implements AutoCloseable {
 
       // What looks like a rename on arrival is recorded, so that unchanged code replays it.
       takeNewRenames().forEach(each -> draft.turn.withArray(EXTRA_MEMBERS).add(each.digest()));
+      program.mailbox().reportMisdelivery(draft.turn);
       draft.collect();
     }
 

@@ -3,6 +3,7 @@ package example.pawl.internal.function;
 import example.pawl.internal.Failures;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,6 +14,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -39,6 +41,11 @@ public final class Mailbox {
 
   /** The superseded waits whose signal has not been missed yet. */
   private final Set<Wait> withholding = new HashSet<>();
+
+  /** No turn has reported these yet: the waits whose signal was missed, and the rejected types. */
+  private final List<Wait> newlyMissed = new ArrayList<>();
+
+  private final Set<String> unfit = new TreeSet<>();
 
   private final Map<String, Set<Wait>> listening = new TreeMap<>();
 
@@ -91,6 +98,27 @@ public final class Mailbox {
     while (messages != null && !messages.isEmpty() && listening.containsKey(type)) {
       listening.get(type).iterator().next().offer(messages.remove());
     }
+  }
+
+  void noteUnfit(String type) {
+    if (!program.isSilent()) {
+      unfit.add(type);
+    }
+  }
+
+  /**
+   * Adds the members to the turn's memo by which the cluster pauses the run, or lists messages. The
+   * function is idle, so it has had the chance to look at a wait that it has kept.
+   */
+  void reportMisdelivery(ObjectNode turn) {
+    for (Wait wait : newlyMissed) {
+      if (wait.held != null && missed.contains(wait.held.order())) {
+        turn.withObject("/memo/repeatedWait").put("type", wait.name).put("source", wait.source);
+      }
+    }
+    unfit.forEach(type -> turn.withArray("/memo/unfitMessages").add(type));
+    newlyMissed.clear();
+    unfit.clear();
   }
 
   public void reply(JsonNode signal, @Nullable Object value) {
@@ -152,6 +180,9 @@ public final class Mailbox {
         unanswered.remove(signal);
         sendRejection(signal, "the message " + name + " is invalid: " + e.getMessage(), null);
         program.warn(source, "rejected a message " + name + ": " + e.getMessage());
+        if (!isUpdate) { // The sender of an update gets the rejection.
+          noteUnfit(name);
+        }
         return;
       }
 
@@ -165,19 +196,9 @@ public final class Mailbox {
     }
 
     private void checkWithheld() {
-      if (held == null || !pollsOf(name).isSuperseded(this)) {
-        return;
-      }
-      if (!isUpdate) {
+      if (held != null && !isUpdate && pollsOf(name).isSuperseded(this)) {
         withholding.add(this);
       }
-      program.warnOnce(
-          "poll",
-          source,
-          "an earlier wait, which the function only checked with isDone, has taken the message "
-              + name
-              + ", so later waits miss it; keep one future and check that, or use ctx.poll in a new"
-              + " version");
     }
 
     private void noteUse() {
@@ -200,6 +221,9 @@ public final class Mailbox {
         if (other.name.equals(name)) {
           missed.add(other.held.order());
           withholding.remove(other);
+          if (!program.isSilent()) {
+            newlyMissed.add(other);
+          }
         }
       }
       return false;

@@ -192,6 +192,7 @@ public final class Operations {
                       .formatted(name, e.getMessage())));
         }
         program.warn(source, "ignored an event " + name + ": " + e.getMessage());
+        program.mailbox().noteUnfit(name);
         issue(listen.deepCopy(), null);
         return;
       }
