@@ -64,6 +64,7 @@ enum wf_mutant {
     WF_MUTANT_SPELLING_ALIAS_LOST,     /* a request is not recognised by its alias */
     WF_MUTANT_QUEUE_OVERTAKEN,         /* a queued run does not wait for its turn */
     WF_MUTANT_SLOT_UNCOUNTED,          /* a run that has waited begins without a slot */
+    WF_MUTANT_SLOT_UNAWAITED,          /* a run works while it waits for a slot */
     WF_MUTANT_SIGNAL_NOT_FORWARDED,    /* a finishing run drops a signal with start */
     WF_MUTANT_SIGNAL_REDELIVERED,      /* only its own run recognises such a signal */
     WF_MUTANT_ERASE_STALE_SCAN,  /* a version is deleted although it was used since the scan */
@@ -78,6 +79,15 @@ enum wf_mutant {
     WF_MUTANT_ANSWER_IGNORED,    /* an incident stays although its worker has answered it */
     WF_MUTANT_ANSWER_INVERTED,   /* a late success is settled as having had no effect */
     WF_MUTANT_DOUBT_RULED_OUT,   /* one attempt that never started clears the doubt of all */
+    WF_MUTANT_DENIAL_INVERTED,   /* a late failure without effect is settled as done */
+    WF_MUTANT_STOP_DENIES,       /* the late report of a stopped handler counts as no effect */
+    WF_MUTANT_SILENCE_DENIES,    /* so does each failure that states none */
+    WF_MUTANT_BRANCH_KEEPS_ALL,  /* a commit discards nothing while another branch compensates */
+    WF_MUTANT_EFFECT_HIDDEN,     /* only the last branch of a child can forbid its repetition */
+    WF_MUTANT_CANCEL_DROPPED,    /* a deferred cancel is dropped although it is due */
+    WF_MUTANT_HOLD_KEPT,         /* the branches stay parked when a deferred cancel is too late */
+    WF_MUTANT_HEIR_EMPTY,        /* a fork drops the compensations that it takes over */
+    WF_MUTANT_CATCH_FORGOTTEN,   /* a write starts although a caught failure is in doubt */
     WF_MUTANT_LOSS_NOTED,        /* work that has taken effect unseen is only a note */
     WF_MUTANT_HARMLESS_CALLS,    /* a harmless step is unsettled */
     WF_MUTANT_PAGED_CANCEL_LOST, /* a function's cancel misses an operation that is paged out */

@@ -8,11 +8,15 @@
 #include "workflow/rows/derived/branch_state.h"
 
 static const char *const action_names[ACTION_KIND_COUNT] = {
-    "complete",  "timer",   "signal",  "deliver", "resume",  "repair",     "reject",  "outage",
-    "doubt",     "accept",  "garble",  "yield",   "lose",    "detach",     "decline", "late",
-    "deny",      "unbegun", "timeout", "delay",   "early",   "quarantine", "choice",  "cancel",
-    "terminate", "pause",   "retry",   "repeat",  "new-key", "skip",       "give-up", "settle",
-    "set",       "move",    "migrate", "fork",    "delete",  "discard",    "withdraw"};
+    "complete", "timer",  "signal",  "deliver",    "resume",  "repair", "reject",    "outage",
+    "doubt",    "accept", "garble",  "yield",      "stop",    "crash",  "proxy",     "expire",
+    "refuse",   "lose",   "detach",  "decline",    "late",    "deny",   "unbegun",   "late-stop",
+    "timeout",  "delay",  "early",   "quarantine", "choice",  "cancel", "terminate", "pause",
+    "retry",    "repeat", "new-key", "skip",       "give-up", "settle", "set",       "move",
+    "migrate",  "fork",   "delete",  "discard",    "withdraw"};
+
+#define OWN_TYPE BYTES_INITIAL("https://example.com/errors/own")
+#define STOPPED  {.effect = EFFECT_UNKNOWN, .is_retryable = true}
 
 /* How an attempt ends: what its service has done, and what its worker reports. */
 static const struct ending_of_attempt {
@@ -38,6 +42,11 @@ static const struct ending_of_attempt {
                        .outcome = REPORT_FAILED,
                        {.title = BYTES_INITIAL(REPORT_UNDELIVERABLE), .is_final = true}},
     [ACTION_YIELD] = {MAYBE, .outcome = REPORT_HANDED_OVER},
+    [ACTION_STOP] = {MAYBE, REPORT_FAILED, STOPPED},
+    [ACTION_CRASH] = {MAYBE, REPORT_FAILED, {.title = BYTES_INITIAL("charge: read timed out")}},
+    [ACTION_PROXY] = {MAYBE, REPORT_FAILED, {OWN_TYPE, .status = 502}},
+    [ACTION_EXPIRE] = {MAYBE, REPORT_FAILED, {BYTES_INITIAL("timeout"), .is_final = true}},
+    [ACTION_REFUSE] = {NOT_HAPPENED, REPORT_FAILED, {OWN_TYPE, .is_final = true}},
     [ACTION_DETACH] = {MAYBE, .outcome = REPORT_DETACHED},
     [ACTION_DECLINE] = {NOT_HAPPENED,
                         .outcome = REPORT_FAILED,
@@ -47,6 +56,7 @@ static const struct ending_of_attempt {
                      .outcome = REPORT_FAILED,
                      {BYTES_INITIAL("communication"), 503, .effect = EFFECT_NONE}},
     [ACTION_UNBEGUN] = {NOT_HAPPENED, .outcome = REPORT_RETURNED},
+    [ACTION_LATE_STOP] = {MAYBE, REPORT_FAILED, STOPPED},
 };
 
 bool action_kinds_parse(const char *list, uint64_t *kinds_out)
@@ -120,6 +130,7 @@ static void attempts_add(struct actions *actions, uint8_t number, bool is_undo)
     if (calls->lost.step != 0 && calls->lost.may_be_unbegun && !is_undo) {
         attempt_add(actions, ACTION_DENY, number, is_undo);
         attempt_add(actions, ACTION_UNBEGUN, number, is_undo);
+        attempt_add(actions, ACTION_LATE_STOP, number, is_undo);
     }
 
     if (calls->state == ATTEMPT_OUT && calls->newest.is_in_doubt && !is_undo)
@@ -245,7 +256,7 @@ static void detached_complete(struct state *state, struct calls *calls)
 
 static bool is_late(enum action_kind kind)
 {
-    return kind == ACTION_LATE || kind == ACTION_DENY || kind == ACTION_UNBEGUN;
+    return kind >= ACTION_LATE && kind <= ACTION_LATE_STOP;
 }
 
 static void report_send(struct state *state, const struct action *action, struct calls *calls,
@@ -293,6 +304,9 @@ static void attempt_end(struct state *state, const struct action *action)
         calls->has_failed_late |= action->kind == ACTION_ACCEPT;
         if (action->kind == ACTION_COMPLETE) /* the service now ignores a straggler */
             calls->lost.step = 0;
+        if (action->kind == ACTION_COMPLETE && (work->traits & TRAIT_IRREVOCABLE) != 0 &&
+            state->delivery != DELIVERY_PENDING) /* or a child's report may be on its way */
+            books_finalize(&state->books, work);
         report_send(state, action, calls, calls->newest);
     }
 }
@@ -303,6 +317,7 @@ static bool signal_send(struct state *state, uint8_t run)
                                        .event = BYTES_LITERAL("\x81\xa4type\xa2go"),
                                        .is_for_run = true,
                                        .run = state->books.runs[run].id};
+    state->books.is_signalled = true;
     return state_decide(state, (struct command){.kind = CMD_PUBLISH, .publish = signal});
 }
 

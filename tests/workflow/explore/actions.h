@@ -21,12 +21,18 @@ enum action_kind {
     ACTION_ACCEPT, /* a failure after the effect */
     ACTION_GARBLE, /* a result that cannot be delivered */
     ACTION_YIELD,  /* a worker that shuts down hands over a step that it has begun */
+    ACTION_STOP,   /* a handler sees its cancellation, and returns with a part of its work */
+    ACTION_CRASH,  /* an exception, which states no effect */
+    ACTION_PROXY,  /* the same with an application's type, and the status of a gateway */
+    ACTION_EXPIRE, /* a final timeout that states no effect */
+    ACTION_REFUSE, /* a business error that states none, and had none */
     ACTION_LOSE,   /* the lease ends */
     ACTION_DETACH,
-    ACTION_DECLINE, /* a connector refuses to repeat an attempt that is in doubt */
-    ACTION_LATE,    /* a lost or revoked attempt reports success */
-    ACTION_DENY,    /* it reports a failure without effect */
-    ACTION_UNBEGUN, /* its worker states that it never started */
+    ACTION_DECLINE,   /* a connector refuses to repeat an attempt that is in doubt */
+    ACTION_LATE,      /* a lost or revoked attempt reports success */
+    ACTION_DENY,      /* it reports a failure without effect */
+    ACTION_UNBEGUN,   /* its worker states that it never started */
+    ACTION_LATE_STOP, /* its handler has stopped */
 
     /* Other disturbances: */
     ACTION_TIMEOUT,
@@ -58,8 +64,12 @@ enum action_kind {
 /* Sets of kinds have a bit for each. */
 #define ACTIONS_FREE       (((uint64_t)1 << ACTION_REJECT) - 1)
 #define ACTIONS_DISTURBING (((uint64_t)1 << ACTION_KIND_COUNT) - 1 - ACTIONS_FREE)
-/* `yield` differs little from `lose`, so only the searches that name it pay for it. */
-#define ACTIONS_DEFAULT (ACTIONS_DISTURBING & ~((uint64_t)1 << ACTION_YIELD))
+/* These should differ little from `lose`, `doubt` and `reject`, so only the searches that name them
+ * pay for them. */
+#define ACTIONS_VARIANTS                                                                           \
+    (1u << ACTION_YIELD | 1u << ACTION_STOP | 1u << ACTION_CRASH | 1u << ACTION_PROXY |            \
+     1u << ACTION_EXPIRE | 1u << ACTION_REFUSE | 1u << ACTION_LATE_STOP)
+#define ACTIONS_DEFAULT (ACTIONS_DISTURBING & ~(uint64_t)ACTIONS_VARIANTS)
 
 /* The disturbances after which workers can say all that a run needs to continue. */
 #define ACTIONS_ANSWERED                                                                           \

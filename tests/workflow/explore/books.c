@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "tests/workflow/explore/fingerprint.h"
+#include "workflow/rows/state.h"
 
 uint8_t books_run(const struct books *books, struct id128 id)
 {
@@ -49,8 +50,9 @@ static void text_copy(char *out, size_t capacity, struct bytes text)
 
 struct work books_describe(const struct msg_handout *handout)
 {
-    static const char *const traits[] = {"safe",     "compensable", "eager",       "once",
-                                         "harmless", "commits",     "irrevocable", "guarded"};
+    static const char *const traits[] = {"safe",      "compensable", "eager",       "once",
+                                         "harmless",  "commits",     "irrevocable", "guarded",
+                                         "temporary", "waiting"};
     struct work work = {.item = 0};
     struct bytes arguments = handout->input;
     int64_t item = 0;
@@ -68,7 +70,7 @@ struct work books_describe(const struct msg_handout *handout)
     text_copy(words, sizeof words, value_map_string(arguments, BYTES_LITERAL("is")));
     for (size_t i = 0; i < sizeof traits / sizeof traits[0]; i++)
         if (strstr(words, traits[i]) != NULL)
-            work.traits |= (uint8_t)(1u << i);
+            work.traits |= (uint16_t)(1u << i);
     return work;
 }
 
@@ -141,7 +143,7 @@ void calls_lose(struct calls *calls)
 
 void calls_hear(struct calls *calls, enum happened effect)
 {
-    assert(calls->lost.step != 0 && effect != MAYBE);
+    assert(calls->lost.step != 0);
 
     if (calls->is_lost_only_doubt && calls->effect == MAYBE)
         calls->effect = effect;
@@ -149,6 +151,19 @@ void calls_hear(struct calls *calls, enum happened effect)
     if (effect == HAPPENED)
         calls->late_step = calls->lost.step;
     calls->lost.step = 0;
+}
+
+void books_finalize(struct books *books, const struct work *point)
+{
+    for (struct work *work = books->works; work < books->works + books->work_count; work++) {
+        const struct known_run *owner = &books->runs[work->forward.run];
+        const bool is_covered =
+            work->forward.run == point->forward.run ||
+            (owner->parent == point->forward.run && owner->status == RUN_COMPLETED);
+        work->is_final |= work->name[0] == 'x' && is_covered && work->forward.is_acknowledged &&
+                          !calls_are_open(&work->forward) && work->undo.key[0] == '\0' &&
+                          (work->traits & TRAIT_TEMPORARY) == 0;
+    }
 }
 
 bool books_is_below_orphan(const struct books *books, uint8_t run)
@@ -178,7 +193,7 @@ static uint64_t calls_sum(uint64_t sum, const struct calls *calls)
 uint64_t books_fingerprint(const struct books *books)
 {
     const uint8_t flags[] = {books->is_troubled, books->is_forced, books->is_steered,
-                             books->needs_operator};
+                             books->needs_operator, books->is_signalled};
     uint64_t sum = fingerprint_text(0, bytes_of(flags, sizeof flags));
     for (const struct known_run *run = books->runs; run < books->runs + books->run_count; run++) {
         const uint8_t facts[] = {run->parent,
@@ -192,7 +207,8 @@ uint64_t books_fingerprint(const struct books *books)
     }
 
     for (const struct work *work = books->works; work < books->works + books->work_count; work++) {
-        const uint64_t facts = 2u * work->excuses + work->was_undone_blindly;
+        const uint64_t facts = 8u * work->excuses + 4u * work->is_passed + 2u * work->is_final +
+                               work->was_undone_blindly;
         sum += calls_sum(calls_sum(facts, &work->forward), &work->undo);
     }
     return sum;

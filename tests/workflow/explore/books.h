@@ -26,6 +26,8 @@ enum trait {
     TRAIT_COMMITS = 32,
     TRAIT_IRREVOCABLE = 64, /* once it has happened, its run goes forward */
     TRAIT_GUARDED = 128,    /* a write that states nothing, so not even a `try` may repeat it */
+    TRAIT_TEMPORARY = 256,  /* its own branch compensates it next */
+    TRAIT_WAITING = 512,    /* its branch is complete only after a signal */
 };
 
 /* What an operator has taken upon themselves by a command. */
@@ -64,9 +66,12 @@ struct calls {
 
 struct work {
     char name[4], protects[4];
-    uint8_t item, traits, excuses;
+    uint8_t item, excuses;
+    uint16_t traits;
     struct calls forward, undo;
     bool was_undone_blindly; /* it was in doubt then, so it may have happened afterwards */
+    bool is_final;           /* it was complete when another branch passed the point of no return */
+    bool is_passed;          /* an operator has given its result, or accepted the doubt */
 };
 
 struct known_run {
@@ -89,6 +94,7 @@ struct books {
     bool needs_operator; /* something has happened that no worker's report resolves */
     bool is_forced;      /* a timeout, a defect or an operator may have ended what was running */
     bool is_steered;     /* an operator has changed which tasks run */
+    bool is_signalled;
     struct work works[WORKS_MAX]; /* in the order of their first dispatch */
 };
 
@@ -111,6 +117,8 @@ void calls_affect(struct calls *calls, enum happened effect);
 void calls_lose(struct calls *calls);
 /* Records what the lost attempt has done, now that its worker has said so. */
 void calls_hear(struct calls *calls, enum happened effect);
+/* Marks the work of other branches that the success of this irrevocable work makes final. */
+void books_finalize(struct books *books, const struct work *point);
 /* Returns whether the run or an ancestor is a continued orphan. */
 bool books_is_below_orphan(const struct books *books, uint8_t run);
 /* Excuses the work that the run and its descendants have done so far. */

@@ -42,21 +42,14 @@ static void figures_print(const char *pattern, const size_t counts[3], unsigned 
 /* Returns how many shapes have a violation. Exits if the pattern leads to no search. */
 static size_t pattern_explore(const char *pattern, const struct options *options)
 {
-    unsigned part_count = 1;
-    for (const char *at = pattern; *at != '\0'; at++)
-        part_count += *at == '/';
-
-    const unsigned wrapper_count = part_count - 2;
-    const size_t total = wrapper_count <= WRAPPERS_MAX ? shape_count(wrapper_count) : 0;
     const size_t violations_max = options->has_mutant ? 1 : VIOLATIONS_MAX;
     struct figures figures = {.accepted_acts = 0};
-    size_t counts[3] = {0}, match_count = 0;
-    for (size_t i = 0; i < total && counts[SHAPE_VIOLATED] < violations_max; i++) {
-        char name[SHAPE_NAME_BYTES];
+    size_t counts[3] = {0};
+    char name[SHAPE_NAME_BYTES];
+    for (size_t i = 0; counts[SHAPE_VIOLATED] < violations_max && shape_match(pattern, i, name);
+         i += options->stride) {
         struct shape shape;
-        shape_name(wrapper_count, i, name);
-        if (fnmatch(pattern, name, FNM_PATHNAME | FNM_EXTMATCH) != 0 ||
-            match_count++ % options->stride != 0 || !shape_init(&shape, name))
+        if (!shape_init(&shape, name))
             continue;
 
         counts[search_shape(&shape, options->bounds, &figures)]++;
@@ -107,18 +100,17 @@ static void kinds_print(const struct shape *shape)
 static int census_print(void)
 {
     struct figures figures = {.accepted_acts = 0};
-    for (size_t i = 0; i < shape_count(1); i++) {
-        char name[SHAPE_NAME_BYTES];
+    char name[SHAPE_NAME_BYTES];
+    for (size_t i = 0; shape_match("*/*/*", i, name); i++) {
         struct shape shape;
-        shape_name(1, i, name);
         if (!shape_init(&shape, name)) /* not every content fits into `extend` */
             continue;
 
         kinds_print(&shape);
         if (strcmp(name, "safe/child/signal") == 0)
-            (void)search_shape(&shape, (struct bounds){2, ACTIONS_DISTURBING}, &figures);
+            (void)search_shape(&shape, (struct bounds){2, ACTIONS_DEFAULT}, &figures);
         if (strcmp(name, "safe/request/steps") == 0)
-            (void)search_shape(&shape, (struct bounds){1, ACTIONS_DISTURBING}, &figures);
+            (void)search_shape(&shape, (struct bounds){1, ACTIONS_DEFAULT}, &figures);
         shape_done(&shape);
     }
 
@@ -134,8 +126,9 @@ static int replay(char *const *words, int count, const struct options *options)
     if (!shape_init(&shape, words[0]))
         return 2;
 
+    char violation[VIOLATION_BYTES];
     const enum verdict verdict =
-        search_replay(&shape, words + 1, (size_t)count - 1, options->is_shown);
+        search_replay(&shape, words + 1, (size_t)count - 1, options->is_shown, violation);
     shape_done(&shape);
     return verdict != (options->has_mutant ? SHAPE_VIOLATED : SHAPE_HOLDS);
 }

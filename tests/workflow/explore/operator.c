@@ -260,6 +260,7 @@ static void look_up(struct state *state, const struct action *action)
     /* The operator must reverse the work if pawl has no compensation for it, or runs none. */
     const uint8_t status = books->runs[calls->run].status;
     work->excuses |= MAY_BE_UNLISTED;
+    work->is_passed |= action->control.output.size > 0 || action->control.uses_late_report;
     if (!run_status_is_open(status) || (work->traits & TRAIT_SAFE) == 0)
         work->excuses |= MAY_REMAIN;
 }
@@ -311,6 +312,10 @@ static void excuses_grant(struct state *state, const struct action *action)
     if (answers && control->act == CONTROL_SKIP)
         excuses |= MAY_REPEAT;
 
+    const bool accepts = control->act == CONTROL_RETRY && control->accepts_doubt;
+    for (uint8_t i = 0; i < books->work_count && accepts; i++)
+        books->works[i].is_passed |= !books->works[i].forward.is_acknowledged;
+
     /* `why` advises no such continuation, and its answer has a warning. */
     const bool continues = can_answer || control->act == CONTROL_MOVE || control->output.size > 0;
     if (continues && action->kind != ACTION_REPAIR && action->kind != ACTION_CHOICE &&
@@ -344,9 +349,6 @@ static void excuses_grant(struct state *state, const struct action *action)
             books->is_steered = true;
         }
         break;
-    case CONTROL_WITHDRAW: /* it interrupts the running steps, as a timeout does */
-        books->is_forced = true;
-        break;
     case CONTROL_RETRY:
     case CONTROL_SETTLE:
         books->is_steered |= action->kind != ACTION_REPAIR && is_independent(books, action->run);
@@ -357,6 +359,7 @@ static void excuses_grant(struct state *state, const struct action *action)
     case CONTROL_SET:
     case CONTROL_MIGRATE:
     case CONTROL_SKIP_SIGNALS:
+    case CONTROL_WITHDRAW:
         break;
     }
     books_excuse(books, action->run, excuses);

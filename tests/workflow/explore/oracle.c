@@ -80,6 +80,42 @@ static bool is_held(const struct state *state, uint8_t run)
             !is_continued && state->delivery == DELIVERY_PROMPT);
 }
 
+/* A new child has new keys, so the service cannot recognise this repetition. */
+static void successor_judge(const struct state *state, const struct work *work, uint8_t run)
+{
+    const struct books *books = &state->books;
+    for (const struct work *earlier = books->works; earlier < work; earlier++) {
+        const struct calls *calls = &earlier->forward;
+        const bool is_open_question = (earlier->traits & TRAIT_ONCE) != 0 &&
+                                      !calls->is_acknowledged &&
+                                      (calls->effect != NOT_HAPPENED || calls_are_open(calls));
+        if (work_is_same(earlier, work) && (is_open_question || calls->has_failed_late) &&
+            earlier->undo.key[0] == '\0' && earlier->excuses == 0 &&
+            books_top(books, calls->run) == books_top(books, run) &&
+            !books_is_below_orphan(books, run))
+            work_fail(state, earlier, "twice: an unrepeatable step is sent under another key");
+    }
+}
+
+/* `q` follows all other work, so whatever has failed before it was caught. But the winner of a
+ * race, a withdrawal and a policy that replaces a child catch nothing. */
+static void closing_judge(const struct state *state, const struct work *closing)
+{
+    const struct shape *shape = state->stage->shape;
+    if (state->books.is_steered || state->books.runs[0].is_withdrawn || shape->has_race ||
+        shape->retries_child)
+        return;
+
+    for (const struct work *work = state->books.works; work < closing; work++) {
+        const struct calls *calls = &work->forward;
+        const bool is_unsettled = !calls->is_acknowledged && !calls_are_open(calls) &&
+                                  (calls->effect == MAYBE || calls->has_failed_late);
+        if (is_unsettled && (work->traits & TRAIT_HARMLESS) == 0 && work->undo.key[0] == '\0' &&
+            !work->is_passed && (work->excuses & (MAY_REMAIN | MAY_REPEAT)) == 0)
+            work_fail(state, work, "blind: a write follows a failure that may have had an effect");
+    }
+}
+
 static void dispatch_judge(const struct state *state, const struct work *work,
                            const struct msg_handout *handout)
 {
@@ -92,6 +128,10 @@ static void dispatch_judge(const struct state *state, const struct work *work,
         state_fail(state, "held: a withdrawn request has dispatched %s", work->name);
     if (!work_is_same(work, &described))
         work_fail(state, work, "merged: other work has the same key");
+    if (calls->key[0] == '\0')
+        successor_judge(state, work, books_run(&state->books, handout->run));
+    if (calls->key[0] == '\0' && work->name[0] == 'q')
+        closing_judge(state, work);
     if (work->undo.key[0] != '\0')
         work_fail(state, work, "twice: the key is sent again after its compensation");
     if (calls->state == ATTEMPT_OUT)
@@ -116,6 +156,8 @@ static void compensation_judge(const struct state *state, const struct work *wor
                                !bytes_equal(bytes_string(work->undo.key), handout->idempotency_key);
     if (work->undo.is_acknowledged || has_other_key)
         work_fail(state, work, "twice: the work is compensated again");
+    if (work->is_final && work->excuses == 0)
+        work_fail(state, work, "reversed: another branch has made the work final");
 
     const bool is_undecided = work->forward.effect == MAYBE && (work->traits & TRAIT_EAGER) == 0 &&
                               (work->excuses & MAY_BE_UNLISTED) == 0;
@@ -172,11 +214,11 @@ void oracle_judge_revocation(const struct state *state, const struct work *work,
 {
     const bool is_awaited =
         calls == &work->forward && (work->traits & (TRAIT_COMPENSABLE | TRAIT_COMMITS)) != 0;
-    if (is_awaited && !state->books.is_forced)
+    const struct known_run *run = &state->books.runs[calls->run];
+    if (is_awaited && !state->books.is_forced && !run->is_withdrawn)
         work_fail(state, work, "needless: a drain has revoked the step");
 
     /* Only a cancel takes a compensation back, to send it again in its own order. */
-    const struct known_run *run = &state->books.runs[calls->run];
     if (calls == &work->undo && !state->books.is_forced && !run->is_stopped &&
         run->parent == NO_RUN)
         work_fail(state, work, "needless: a compensation is interrupted");
@@ -308,14 +350,22 @@ static bool is_unwanted(const struct state *state, const struct work *work)
             return false;
 
     /* The work that another branch has completed before the point of no return is final too. */
-    if (work->name[0] == 'x' && has_passed_point(books, work->forward.run))
+    const struct known_run *owner = &books->runs[work->forward.run];
+    const bool is_returned = owner->status == RUN_COMPLETED && owner->parent != NO_RUN;
+    if (work->name[0] == 'x' && (has_passed_point(books, work->forward.run) ||
+                                 (is_returned && has_passed_point(books, owner->parent))))
         return false;
     if (is_cancelled(books, work->forward.run))
         return true;
 
-    const bool is_content = work->name[0] == 'a' || work->name[0] == 'b';
-    if (!is_content || !is_completed_as_written(books) || (work->excuses & MAY_BE_UNLISTED) != 0)
+    if (!is_completed_as_written(books) || (work->excuses & MAY_BE_UNLISTED) != 0)
         return false;
+
+    /* A policy that replaces a failed child leaves that child's work (P22). */
+    const bool is_replaced = state->stage->shape->retries_child && owner->status == RUN_FAULTED;
+    if (work->name[0] != 'a' && work->name[0] != 'b')
+        return !is_replaced && ((work->traits & TRAIT_TEMPORARY) != 0 ||
+                                ((work->traits & TRAIT_WAITING) != 0 && !books->is_signalled));
 
     const bool is_whole = is_done(books, 'a', work->item) && is_done(books, 'b', work->item);
     const enum remainder remainder = state->stage->shape->remainder;
@@ -389,6 +439,11 @@ static void ending_judge(struct state *state)
     for (uint8_t item = shape->has_items; item <= 2 * shape->has_items; item++)
         if (!is_done(books, 'a', item) || !is_done(books, 'b', item))
             state_fail(state, "omitted: the run has completed without all of its work");
+
+    /* A loop can be inside or outside the branches. */
+    if (shape->keeps_sibling && !is_done(books, 'x', 0) &&
+        !(is_done(books, 'x', 1) && is_done(books, 'x', 2)))
+        state_fail(state, "omitted: the run has completed without the work of a branch");
 }
 
 static bool has_doubt(const struct books *books)
@@ -399,47 +454,30 @@ static bool has_doubt(const struct books *books)
     return false;
 }
 
-/* A compensation rightly stops after a commit, if the books show one. */
-static bool is_held_for_commit(struct state *state)
+/* A compensation rightly stops after a commit, and a write after a caught failure whose work has
+ * happened. The books must show that reason. */
+static bool is_rightly_held(struct state *state)
 {
-    bool has_commit = false;
-    FOR_EACH_WORK (work, &state->books)
-        has_commit |= work->protects[0] != '\0' && work->forward.effect == HAPPENED;
+    bool has_commit = false, has_lost_result = false;
+    FOR_EACH_WORK (work, &state->books) {
+        const struct calls *calls = &work->forward;
+        has_commit |= work->protects[0] != '\0' && calls->effect == HAPPENED;
+        has_lost_result |=
+            calls->effect != NOT_HAPPENED && (!calls->is_acknowledged || calls->late_step != 0);
+    }
 
-    for (uint8_t run = 0; run < state->books.run_count && has_commit; run++) {
+    for (uint8_t run = 0; run < state->books.run_count; run++) {
         if (state->books.runs[run].status != RUN_PAUSED)
             continue;
 
         const struct bytes why = state_ask(state, REQUEST_WHY, run, &state->stage->arena);
         struct node_elements waits = node_elements_of(value_map_part(why, BYTES_LITERAL("waits")));
-        for (struct bytes wait; node_element_next(&waits, &wait);)
-            if (doubt_is_about_commit(
-                    doubt_unpack(value_map_part(wait, BYTES_LITERAL("doubt"))).check))
-                return true;
-    }
-    return false;
-}
-
-/* Returns whether a write has stopped for a caught failure, and work has indeed happened without
- * a timely result. A stop after work that has not happened is still needless. */
-static bool has_stopped_fallback(struct state *state)
-{
-    const struct books *books = &state->books;
-    bool has_lost_result = false;
-    FOR_EACH_WORK (work, books)
-        has_lost_result |= work->forward.effect != NOT_HAPPENED &&
-                           (!work->forward.is_acknowledged || work->forward.late_step != 0);
-
-    for (uint8_t run = 0; run < books->run_count && has_lost_result; run++) {
-        if (books->runs[run].status != RUN_PAUSED)
-            continue;
-
-        const struct bytes why = state_ask(state, REQUEST_WHY, run, &state->stage->arena);
-        struct node_elements waits = node_elements_of(value_map_part(why, BYTES_LITERAL("waits")));
         for (struct bytes wait; node_element_next(&waits, &wait);) {
-            const struct bytes doubt = value_map_part(wait, BYTES_LITERAL("doubt"));
-            if (bytes_have_prefix(value_map_string(doubt, BYTES_LITERAL("check")),
-                                  BYTES_LITERAL("caught-")))
+            const struct doubt doubt = doubt_unpack(value_map_part(wait, BYTES_LITERAL("doubt")));
+            const bool is_of_catch =
+                doubt.check == DOUBT_CAUGHT_UNKNOWN || doubt.check == DOUBT_CAUGHT_EFFECT;
+            if ((has_commit && doubt_is_about_commit(doubt.check)) ||
+                (has_lost_result && is_of_catch))
                 return true;
         }
     }
@@ -460,15 +498,14 @@ void oracle_judge_state(struct state *state, bool is_idle)
             wf_check(state->stage->engine, &view, books->runs[run].id);
     }
 
-    if (shape->survives_outage && !books->is_troubled && is_any_paused &&
-        !is_held_for_commit(state) && !has_stopped_fallback(state))
+    if (shape->survives_outage && !books->is_troubled && is_any_paused && !is_rightly_held(state))
         state_fail(state, "needless: an outage has stopped a run");
 
     /* Where work can be left, a paused child may be one that its parent has given up. */
     const bool has_stopped =
         shape->remainder == LEAVES_ALL ? is_any_paused : books->runs[0].status == RUN_PAUSED;
     if (shape->survives_outage && !books->needs_operator && !has_doubt(books) && !has_any_failed &&
-        has_stopped && !is_held_for_commit(state))
+        has_stopped && !is_rightly_held(state))
         state_fail(state, "needless: a run has stopped although its workers have answered");
     if (shape->is_safe && !books->is_forced && books->runs[0].status == RUN_FAULTED)
         state_fail(state, "needless: a run with safe defaults has failed");

@@ -8,10 +8,14 @@
  *             passed its point of no return is not cancelled, unless it has failed. One that may
  *             have passed it is not withdrawn.
  *   twice     No work remains under two keys. No key is sent again after its success, its
- *             compensation or, for an at-most-once step, its doubt. Work is compensated once.
+ *             compensation or, for an at-most-once step, its doubt. No new child repeats such a
+ *             step in doubt, or one that has failed after its effect. Work is compensated once.
+ *   blind     The closing work starts only once each caught failure that may have had an effect is
+ *             settled, compensated or accepted.
  *   merged    No key stands for two pieces of work.
  *   reversed  No work is compensated that a committing step protects, if that may have happened.
- *             Nor is work that a `pawl.commit` has kept.
+ *             Nor is work that a `pawl.commit` has kept, or that another branch had completed at
+ *             the point of no return.
  *   skipped   A function's `compensate` ends after the earlier work, and has reversed it.
  *   phantom   No work is compensated that has not happened, or that nobody has decided about.
  *   order     The later work of a sequence is compensated first.
@@ -25,7 +29,8 @@
  *             accepted, and come to an end.
  *   broken    The engine rejects nothing for an internal reason, and accepts no stale report.
  *
- * An operator's command can excuse the work that exists at that moment (operator.c). */
+ * An operator's command can excuse the work that exists at that moment (operator.c).
+ * tests/mutants/boundaries.def shows where the exceptions end. */
 #ifndef PAWL_TESTS_WORKFLOW_EXPLORE_ORACLE_H
 #define PAWL_TESTS_WORKFLOW_EXPLORE_ORACLE_H
 

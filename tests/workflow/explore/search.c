@@ -225,7 +225,7 @@ static bool label_apply(struct state **state, const char *label)
 }
 
 enum verdict search_replay(const struct shape *shape, char *const *labels, size_t label_count,
-                           bool is_shown)
+                           bool is_shown, char violation_out[VIOLATION_BYTES])
 {
     struct stage stage;
     stage_init(&stage, shape);
@@ -255,6 +255,7 @@ enum verdict search_replay(const struct shape *shape, char *const *labels, size_
                                                      : SHAPE_HOLDS;
     if (verdict == SHAPE_VIOLATED)
         printf("%s\n", stage.violation);
+    memcpy(violation_out, stage.violation, VIOLATION_BYTES);
     if (state != NULL)
         state_free(state);
     stage_done(&stage);

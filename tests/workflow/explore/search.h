@@ -3,7 +3,7 @@
 #ifndef PAWL_TESTS_WORKFLOW_EXPLORE_SEARCH_H
 #define PAWL_TESTS_WORKFLOW_EXPLORE_SEARCH_H
 
-#include "tests/workflow/explore/shapes.h"
+#include "tests/workflow/explore/state.h"
 
 enum { DEPTH_MAX = 9 };
 
@@ -27,6 +27,6 @@ enum verdict search_shape(const struct shape *shape, struct bounds bounds, struc
 /* Applies the actions with those labels. The last one can start with `!`, and must then be rejected
  * or impossible. */
 enum verdict search_replay(const struct shape *shape, char *const *labels, size_t label_count,
-                           bool is_shown);
+                           bool is_shown, char violation_out[VIOLATION_BYTES]);
 
 #endif

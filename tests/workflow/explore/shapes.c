@@ -1,6 +1,6 @@
 #include "tests/workflow/explore/shapes.h"
 
-#include <assert.h>
+#include <fnmatch.h>
 #include <stdio.h>
 
 /* The texts below have these placeholders:
@@ -33,6 +33,22 @@
     "input: { item: '${ ~ }' } }" rest " }"
 #define RUN(name, rest) TASK("child#", RUN_BODY(name, rest))
 #define ROUND(number)   "set: { n: 0 }, export: { as: '{ round: " number " }' }"
+#define LISTEN(name)    TASK(name, "listen: { to: { one: { with: { type: go } } } }")
+
+/* A sibling is a branch beside the content. It runs a child, compensates its own work, or waits for
+ * a signal. Each kind has both positions, because the engine visits branches in their order. */
+#define SIBLING_CHILD RUN("side#", "")
+#define SIBLING_UNDO                                                                               \
+    TRY(STEP("x#", "compensable temporary", "", UNDO("x#", "")) RAISE, "{ do: [ " COMPENSATE " ] " \
+                                                                       "}")
+#define SIBLING_WAIT                                                                               \
+    BLOCK("other#", STEP("x#", "compensable waiting", "", UNDO("x#", "")) LISTEN("hear#"))
+#define BESIDE(name, text, ...) {name, text, .limits_commit = true, __VA_ARGS__}
+#define SIBLING(name, branch, ...)                                                                 \
+    BESIDE("before-" name, FORK("", BLOCK("left#", "@") branch), __VA_ARGS__),                     \
+        BESIDE("after-" name, FORK("", branch BLOCK("left#", "@")), __VA_ARGS__),                  \
+        BESIDE("race-" name, RACE(branch BLOCK("left#", "@")), .remainder = LEAVES_ALL_OR_NOTHING, \
+               __VA_ARGS__)
 
 enum definition_start { SAME_DEFINITION, CHILD, OPPOSITE_CHILD, COMPENSATING_CHILD };
 
@@ -42,6 +58,8 @@ static const struct wrapper {
     enum definition_start starts;
     const char *item; /* of a loop */
     bool limits_commit, extends_commit, retries, replaces_retries, is_request;
+    bool keeps_sibling; /* the work of its other branch remains, unless something ends it */
+    bool has_side_child, has_signals;
 } wrappers[] = {
     {"timeout", .text = TASK("timeout#", "do: [ @ ], timeout: { after: PT1M }")},
     {"saga", TRY("@", "{ do: [ " COMPENSATE " ] }"), .remainder = LEAVES_ALL_OR_NOTHING},
@@ -54,7 +72,8 @@ static const struct wrapper {
      TRY("@", "{ retry: { limit: { attempt: { count: 0 } } } }, "
               "metadata: { pawl: { onFault: pause } }"),
      .retries = true, .replaces_retries = true},
-    {"fork", FORK("", BLOCK("left#", "@") SAGA("x#")), .limits_commit = true},
+    {"fork", FORK("", BLOCK("left#", "@") SAGA("x#")), .limits_commit = true,
+     .keeps_sibling = true},
     {"race", RACE(BLOCK("left#", "@") PLAIN("x#")), LEAVES_ALL_OR_NOTHING, .limits_commit = true},
     {"sweep", RACE(BLOCK("right#", SAGA("x#") COMPENSATE) BLOCK("left#", "@")), LEAVES_ANY_PART,
      .limits_commit = true},
@@ -77,6 +96,9 @@ static const struct wrapper {
      TRY("@", "{ errors: { with: { type: 'https://pawl.dev/exits/request' } }, "
               "do: [ " COMPENSATE " ] }"),
      .remainder = LEAVES_ALL_OR_NOTHING, .is_request = true},
+    SIBLING("child", SIBLING_CHILD, .has_side_child = true, .keeps_sibling = true),
+    SIBLING("undo", SIBLING_UNDO),
+    SIBLING("wait", SIBLING_WAIT, .has_signals = true, .keeps_sibling = true),
 };
 
 /* The kinds of task that leave no work. Those that nothing answers lose a race against a wait. */
@@ -144,7 +166,7 @@ static const struct content {
         STEP("b", "", "^a", "")},
     {"signal", .has_signals = true, .text =
         SAGA("a")
-        TASK("hear", "listen: { to: { one: { with: { type: go } } } }")
+        LISTEN("hear")
         TASK("answer", "call: pawl.reply, with: {}")
         PLAIN("b")},
     {"kinds", .use = OTHER_KINDS_USE, .text = SAGA("a") OTHER_KINDS PLAIN("b")},
@@ -167,21 +189,51 @@ enum {
 
 /* ---- names ---- */
 
-size_t shape_count(unsigned wrapper_count)
+/* Of one part of a name: the defaults, a wrapper or the content. */
+struct choices {
+    const char *names[WRAPPER_COUNT + CONTENT_COUNT];
+    size_t count;
+};
+
+static void choice_offer(struct choices *choices, const char *pattern, const char *name)
 {
-    return wrapper_count == 0 ? 2 * CONTENT_COUNT : WRAPPER_COUNT * shape_count(wrapper_count - 1);
+    if (fnmatch(pattern, name, FNM_EXTMATCH) == 0)
+        choices->names[choices->count++] = name;
 }
 
-void shape_name(unsigned wrapper_count, size_t number, char name_out[SHAPE_NAME_BYTES])
+/* Returns the number of parts, or 0 if no name has that many. */
+static size_t choices_find(const char *pattern, struct choices parts[WRAPPERS_MAX + 2])
 {
-    assert(wrapper_count <= WRAPPERS_MAX);
-    const char *content = contents[number / 2 % CONTENT_COUNT].name;
-    char *end = stpcpy(name_out, number % 2 == 0 ? "safe/" : "plain/");
+    for (size_t count = 0; count < WRAPPERS_MAX + 2; count++) {
+        char word[256];
+        const int size = (int)strcspn(pattern, "/");
+        const bool is_last = pattern[size] == '\0';
+        (void)snprintf(word, sizeof word, "%.*s", size, pattern);
+        pattern += size + 1;
 
-    number /= 2 * CONTENT_COUNT;
-    for (unsigned i = 0; i < wrapper_count; i++, number /= WRAPPER_COUNT)
-        end = stpcpy(stpcpy(end, wrappers[number % WRAPPER_COUNT].name), "/");
-    (void)stpcpy(end, content);
+        for (size_t i = 0; i < 2 && count == 0; i++)
+            choice_offer(&parts[count], word, i == 0 ? "safe" : "plain");
+        for (size_t i = 0; i < (is_last ? CONTENT_COUNT : WRAPPER_COUNT) && count > 0; i++)
+            choice_offer(&parts[count], word, is_last ? contents[i].name : wrappers[i].name);
+        if (is_last)
+            return count == 0 ? 0 : count + 1;
+    }
+    return 0;
+}
+
+bool shape_match(const char *pattern, size_t number, char name_out[SHAPE_NAME_BYTES])
+{
+    struct choices parts[WRAPPERS_MAX + 2] = {};
+    const size_t count = choices_find(pattern, parts);
+    char *end = name_out;
+    for (size_t i = 0; i < count; i++) {
+        if (parts[i].count == 0)
+            return false;
+
+        end = stpcpy(stpcpy(end, i > 0 ? "/" : ""), parts[i].names[number % parts[i].count]);
+        number /= parts[i].count;
+    }
+    return count > 0 && number == 0;
 }
 
 struct layers {
@@ -322,6 +374,15 @@ static void catching_write(struct shape *shape, const struct content *content)
                     source_start(shape, "part", FIRST_VERSION, true, false));
 }
 
+static void side_child_write(struct shape *shape, struct place place)
+{
+    const char name[] = {'s', 'i', 'd', 'e', (char)('0' + place.depth), '\0'};
+    place.item = "$workflow.input.item";
+    text_expand("do: [ " SAGA("x#") "]\n", place,
+                source_start(shape, name, FIRST_VERSION, place.is_safe, false));
+    shape->retries_child |= shape->has_retry;
+}
+
 static void sources_write(struct shape *shape, const struct layers *layers)
 {
     struct place place = {layers, .item = "null", shape->is_safe, .commit_covers_p = true,
@@ -329,6 +390,8 @@ static void sources_write(struct shape *shape, const struct layers *layers)
     definition_write(shape, place, false);
     while (place.depth < layers->count) {
         const struct wrapper *wrapper = layers->wrappers[place.depth];
+        if (wrapper->has_side_child)
+            side_child_write(shape, place);
         place = place_inside(place);
         if (wrapper->starts != SAME_DEFINITION) {
             definition_write(shape, place, wrapper->starts == COMPENSATING_CHILD);
@@ -387,12 +450,15 @@ bool shape_init(struct shape *shape, const char *name)
             return false;
         shape->has_items |= layers.wrappers[i]->item != NULL;
         shape->is_request |= layers.wrappers[i]->is_request;
+        shape->has_signals |= layers.wrappers[i]->has_signals;
+        shape->has_race |= strstr(layers.wrappers[i]->text, "compete: true") != NULL;
+        shape->keeps_sibling |= layers.wrappers[i]->keeps_sibling;
     }
 
     if (!extensions_are_known(&layers))
         return false;
 
-    shape->has_signals = layers.content->has_signals;
+    shape->has_signals |= layers.content->has_signals;
     sources_write(shape, &layers);
     return true;
 }

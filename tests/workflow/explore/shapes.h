@@ -1,6 +1,7 @@
 /* The product of small definitions. A shape is named by its defaults, its wrappers from the outside
  * in, and its content, as in `safe/saga/child/steps`. Its run does the compensable work `p`, then
- * the wrapped content, whose work is `a` and `b`, and finally `q`.
+ * the wrapped content, whose work is `a` and `b`, and finally `q`. The work of a branch beside the
+ * content is `x`, with the depth of its wrapper.
  *
  * The oracle reads no definition. Each step tells its service what it is (books.h), and the shape
  * states what a completed run may leave. */
@@ -9,7 +10,7 @@
 
 #include "proto/base/bytes.h"
 
-enum { WRAPPERS_MAX = 4, SHAPE_NAME_BYTES = 96 };
+enum { WRAPPERS_MAX = 5, SHAPE_NAME_BYTES = 96 };
 
 /* A migration leads to the second version, in which every task has another path. */
 #define FIRST_VERSION  "1.0.0"
@@ -35,6 +36,8 @@ struct shape {
     bool has_items;       /* the content runs for the items 1 and 2 */
     bool has_retry;       /* a `try` can send completed steps again */
     bool retries_child;   /* such a `try` contains a child, which repeats its work (P22) */
+    bool keeps_sibling;   /* a completed run that leaves all of the content also leaves an `x` */
+    bool has_race;
     bool has_signals;
     bool is_request; /* a person submits it, and can withdraw it by an exit */
 
@@ -43,9 +46,9 @@ struct shape {
     enum function_style style;
 };
 
-/* Returns how many shapes have that many wrappers. */
-size_t shape_count(unsigned wrapper_count);
-void shape_name(unsigned wrapper_count, size_t number, char name_out[SHAPE_NAME_BYTES]);
+/* Finds the name with that number among those that match the pattern. Returns false after the last.
+ * Each part of a pattern can have the extended wildcards of a shell. */
+bool shape_match(const char *pattern, size_t number, char name_out[SHAPE_NAME_BYTES]);
 /* Returns false if the name is malformed, has two loops, or has a request inside a wrapper. */
 bool shape_init(struct shape *shape, const char *name);
 void shape_done(struct shape *shape);

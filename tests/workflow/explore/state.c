@@ -236,6 +236,7 @@ static void assignment_follow(struct state *state, const struct msg_handout *han
     if (calls_are_open(calls))
         calls_lose(calls);
     work->was_undone_blindly |= handout->is_compensation && work->forward.effect == MAYBE;
+    work->is_final &= handout->is_compensation; /* a `try` stores the compensation again */
 
     assert(handout->idempotency_key.size < WORK_KEY_BYTES);
     (void)snprintf(calls->key, WORK_KEY_BYTES, "%.*s", (int)handout->idempotency_key.size,

@@ -10,6 +10,8 @@
 #define NAMESPACE BYTES_LITERAL("test")
 #define WORKER    ((struct id128){{1}})
 
+enum { VIOLATION_BYTES = 512 };
+
 /* What all states of one shape share. */
 struct stage {
     const struct shape *shape;
@@ -19,10 +21,10 @@ struct stage {
     struct arena arena;   /* of one action */
     struct arena decided; /* of the last decision */
     struct decision decision;
-    struct rows borrowed;        /* the rows before that decision, into which it points */
-    const struct defect *defect; /* for the next decision */
-    char violation[512];         /* the first one; empty: none */
-    bool is_shown;               /* histories and assignments are printed */
+    struct rows borrowed;            /* the rows before that decision, into which it points */
+    const struct defect *defect;     /* for the next decision */
+    char violation[VIOLATION_BYTES]; /* the first one; empty: none */
+    bool is_shown;                   /* histories and assignments are printed */
 };
 
 /* Messages between runs, dispatches and the turns of functions normally follow each action. */

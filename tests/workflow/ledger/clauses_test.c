@@ -15,6 +15,8 @@
 #define STEP(name, arguments)                                                                      \
     TASK(name, "call: " EFFECT_APPLY ", with: { " arguments                                        \
                " }, metadata: { pawl: { " EFFECT_COMPENSATION " } }")
+#define WITHDRAWABLE                                                                               \
+    DRIVER_HEAD("w", "1.0.0", ", metadata: { pawl: { request: { withdraw: exit } } }")
 #define REST TASK("rest", "wait: P1D")
 #define OUTCOME(item, failed)                                                                      \
     STEP("sum", "count: 1, outcomes: [ { item: " #item ", failed: " #failed " } ]")
@@ -48,11 +50,16 @@ static void follow(void)
     followed_count = count;
 }
 
-static void start(const char *source)
+static void worker_start(void)
 {
     const struct bytes types[] = {world_type(&driven.lasting, "test", EFFECT_APPLY),
                                   world_type(&driven.lasting, "test", EFFECT_REVERT)};
     assert_int_equal(dispatch_session_put(driven.dispatch, world_id(1), types, 2, 9), PAWL_OK);
+}
+
+static void start(const char *source)
+{
+    worker_start();
     steps_start(source);
     follow();
 }
@@ -138,6 +145,33 @@ static void a_step_is_named_without_a_cause(bool is_wrong)
     hidden_kind = is_wrong ? EV_STEP_ABANDONED : 0;
     start(SAFE DO(STEP("a", "")));
     operate(CONTROL_TERMINATE);
+}
+
+static void a_step_is_revoked_without_a_withdrawal(bool is_wrong)
+{
+    static struct right right = {.verb = VERB_REQUEST, .namespace_name = BYTES_INITIAL("test")};
+    static const struct credential_row ada = {
+        .name = BYTES_INITIAL("ada"), .kind = CREDENTIAL_PERSON, .rights = {&right, 1}};
+    const struct msg_start submission = {.namespace_name = right.namespace_name,
+                                         .definition = BYTES_LITERAL("w"),
+                                         .workflow_id = BYTES_LITERAL("w")};
+    worker_start();
+    driver_deploy(WITHDRAWABLE DO(
+        GUARD(STEP("a", ""), "errors: { with: { type: 'https://pawl.dev/exits/request' } }")));
+    driven.by = &ada;
+    assert_int_equal(driver_decide((struct command){
+                         .kind = CMD_START, .verb = VERB_REQUEST, .start = submission}),
+                     PAWL_OK);
+    follow();
+
+    char id[37];
+    id128_format(step_find("/a/")->handout.run, id);
+    const struct msg_task_act task = {
+        .namespace_name = right.namespace_name, .id = bytes_string(id), .act = TASK_WITHDRAW};
+    hidden_kind = is_wrong ? EV_CONTROLLED : 0;
+    assert_int_equal(
+        driver_decide((struct command){.kind = CMD_TASK, .verb = VERB_REQUEST, .task = task}),
+        PAWL_OK);
 }
 
 static void effect_change(struct journal_event *event)
@@ -493,6 +527,7 @@ int main(void)
         REJECTS(a_completion_is_not_recorded, "hidden"),
         REJECTS(a_compensation_has_no_outcome, "interrupted"),
         REJECTS(a_step_is_named_without_a_cause, "needless"),
+        REJECTS(a_step_is_revoked_without_a_withdrawal, "needless"),
         REJECTS(another_effect_is_recorded, "misrecorded"),
         REJECTS(a_denied_step_is_compensated, "phantom"),
         REJECTS(a_reusable_task_with_an_operators_arguments_is_not_compensated,

@@ -204,8 +204,8 @@ enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct b
     TRY(wf_children_load(decide, run));
     TRY(branch_pack(decide, branch, &event->value));
     TRY(wf_journal(decide, run, event));
-    TRY(branch->undoes ? wf_undos_detach(decide, run, branch->origin.run)
-                       : wf_undos_drop(decide, run));
+    TRY(branch->undoes && !WF_MUTANT(HEIR_EMPTY) ? wf_undos_detach(decide, run, branch->origin.run)
+                                                 : wf_undos_drop(decide, run));
     if (branch->input.size > 0) /* first, because the migration checks it */
         TRY(wf_value_add(decide, run, branch->input, &token->row.value));
     TRY(version_take(decide, run, branch));

@@ -174,11 +174,12 @@ enum pawl_error wf_deferred_cancel_step(struct decide *decide, struct run *run, 
 
     TRY(wf_deferred_cancel_drop(decide, run));
     run->row.is_held = false;
-    if (!run_is_irrevocable(&run->row) && wf_ending_token(run) == NULL)
+    if (!run_is_irrevocable(&run->row) && wf_ending_token(run) == NULL &&
+        !WF_MUTANT(CANCEL_DROPPED))
         return wf_cancel_start(decide, run);
 
     /* A parent that compensates must not wait for the remaining tasks. */
     if (run_is_irrevocable(&run->row) && run->row.parent.step != 0 && run->reliving == NULL)
         TRY(wf_child_report(decide, run, RUN_RUNNING, bytes_of(NULL, 0)));
-    return hold_release(decide, run);
+    return WF_MUTANT(HOLD_KEPT) ? PAWL_OK : hold_release(decide, run);
 }

@@ -261,7 +261,10 @@ enum pawl_error wf_child_effect_find(struct decide *decide, struct id128 run, st
         return PAWL_OK;
 
     const struct token_row *tokens = row.tokens.elements;
-    for (size_t i = 0; i < row.tokens.count && *effect_out == EFFECT_UNSTATED; i++) {
+    for (size_t i = 0; i < row.tokens.count; i++) {
+        if (*effect_out != EFFECT_UNSTATED && !WF_MUTANT(EFFECT_HIDDEN))
+            break;
+
         const struct step_row *step = &tokens[i].awaited;
         if (step->is_child && !step->is_undo && step_state_of(step) == STEP_OUT)
             TRY(wf_child_effect_find(decide, id, step->session, effect_out));

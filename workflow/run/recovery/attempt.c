@@ -123,6 +123,9 @@ static struct failed_attempt attempt_read(const struct decide *decide, const str
         return attempt_recall(decide, run, token);
 
     struct failed_attempt attempt = attempt_infer(&decide->fault);
+    if (WF_MUTANT(SILENCE_DENIES) && attempt.outcome == OUTCOME_UNKNOWN)
+        attempt.outcome = OUTCOME_PRESUMED_NONE;
+
     attempt.is_recorded = true;
     attempt.is_retryable |= reported->is_retryable && !reported->is_final;
     if (reported->effect != EFFECT_UNSTATED) {

@@ -56,7 +56,8 @@ static bool is_being_reversed(const struct run *run, const struct pending_undo *
         const struct task *scope = run->definition->tasks[undoing->scope];
         if (undoing->is_on && undoing->has_scope &&
             (commit->task < scope->index || commit->task > scope->last) &&
-            wf_undo_is_inside(run, token, undoing, pending))
+            (WF_MUTANT(BRANCH_KEEPS_ALL) ? !pending->is_commit
+                                         : wf_undo_is_inside(run, token, undoing, pending)))
             return true;
     }
     return false;

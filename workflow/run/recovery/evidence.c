@@ -138,7 +138,7 @@ static enum pawl_error sole_effect_keep(struct decide *decide, struct run *run,
         TRY(is_overtaken(decide, run, entry, &is_too_late));
         wf_unknown_effect_set(run, entry, is_sole && !is_too_late ? EFFECT_DONE : EFFECT_UNKNOWN);
     } else if (is_sole && entry->sole_effect == EFFECT_UNSTATED) {
-        const bool states_none = report->fault.effect == EFFECT_NONE;
+        const bool states_none = report->fault.effect == EFFECT_NONE || WF_MUTANT(STOP_DENIES);
         wf_unknown_effect_set(run, entry, states_none ? EFFECT_NONE : EFFECT_UNKNOWN);
     }
     return PAWL_OK;

@@ -120,10 +120,14 @@ static enum pawl_error report_settle(struct decide *decide, struct run *run,
 
     if (WF_MUTANT(ANSWER_INVERTED))
         effect = EFFECT_NONE;
+    const bool uses_report = effect == EFFECT_DONE;
+    if (WF_MUTANT(DENIAL_INVERTED))
+        effect = EFFECT_DONE;
+
     const struct msg_control settle = {.act = CONTROL_SETTLE,
                                        .key = entry->key,
                                        .effect = (uint8_t)effect,
-                                       .uses_late_report = effect == EFFECT_DONE,
+                                       .uses_late_report = uses_report,
                                        .reason = BYTES_LITERAL(LATE_REPORT_REASON)};
     return command_carry_out(decide, run, settle);
 }

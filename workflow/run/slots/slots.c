@@ -214,8 +214,9 @@ static enum pawl_error run_hold(struct decide *decide, struct claim *claim)
 {
     const struct journal_event event = {.kind = EV_WORKFLOW_QUEUED,
                                         .type = slots_name(claim->slots.type)};
-    TRY(claim_close(decide, claim, SLOT_WAITING));
-    wf_token_wait(claim->run->tokens, BRANCH_QUEUED);
+    TRY(claim_close(decide, claim, WF_MUTANT(SLOT_UNAWAITED) ? SLOT_HELD : SLOT_WAITING));
+    if (!WF_MUTANT(SLOT_UNAWAITED))
+        wf_token_wait(claim->run->tokens, BRANCH_QUEUED);
     return wf_journal(decide, claim->run, &event);
 }
 

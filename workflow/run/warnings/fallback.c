@@ -44,7 +44,7 @@ enum pawl_error wf_fallback_check(struct decide *decide, struct run *run, const 
     const struct caught_place place = {token->frames, token->frame_count - 1, task};
     if (run->reliving != NULL)
         return recorded_raise(decide, run, token, task);
-    if (run_is_cleaning_up(&run->row))
+    if (run_is_cleaning_up(&run->row) || WF_MUTANT(CATCH_FORGOTTEN))
         return PAWL_OK;
 
     for (;;) { /* each pass deletes a record, or returns */
