@@ -13,7 +13,7 @@ enum { RUN_COUNT = 3, PAUSE_US_MAX = 8000000 };
     "{ " name ": { call: " EFFECT_APPLY ", with: { item: '${ $index }' },\n"                       \
     "    metadata: { pawl: { " EFFECT_COMPENSATION " } } } }"
 #define BATCH(version)                                                                             \
-    SIM_STANDARD_HEAD(SIM_BATCH, version, "")                                                                                                             \
+    SIM_STANDARD_HEAD(SIM_BATCH, version, "")                                                      \
     "do:\n"                                                                                        \
     "- bill:\n"                                                                                    \
     "    for: { in: '[range(6)]' }\n"                                                              \
