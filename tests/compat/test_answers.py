@@ -76,7 +76,7 @@ def _definitions(session, test):
     newer = test.write('newer.yaml', Path(paths[0]).read_text().replace('1.0.0', '1.0.1'))
     session.run('def deploy {}', ' '.join(paths))
     session.run('def deploy {}', newer)
-    session.run('def lint {}', newer)
+    session.run('def lint {}', paths[4])  # its `listen` has no timeout
     session.run('def lint {}', test.write('broken.yaml', 'do: []'), code=1)
     session.run('def graph {}', newer)
     session.run('def diff {} {}', paths[0], newer)

@@ -37,6 +37,7 @@ def test_no_effect_is_repeated(test: Test, today: Programs, release: Release, di
     sql = SqlService(test, {
         'shop': {'url': server.url(), 'connections': 2, 'timeout': '2m', 'outbox': OUTBOX},
         'cut': {'url': f'{server.url(port=cutter.port)}?sslmode=disable'}})
+    sql.metadata = {}
 
     def column(query: str) -> list[object]:
         return sorted(row[0] for row in server.query(query))
@@ -106,6 +107,7 @@ def test_connectors_share_a_table(test: Test, today: Programs, release: Release,
     server.create_schema()
     server.script(TABLES)
     sql = SqlService(test, {'shop': {'url': server.restricted_url('pawl_steps', 'effects')}})
+    sql.metadata = {}
     sql.start()
 
     def switch_to(programs: Programs) -> None:

@@ -44,6 +44,7 @@ def _record(dialect, test, release):
     schema = test.pawl_ok('sql', 'schema', dialect).out + EFFECTS
     server.script(schema)
     sql = SqlService(test, {'shop': {'url': server.url()}})
+    sql.metadata = {}
     sql.start()
 
     insert = f'insert into effects values ({"$1" if dialect == "postgresql" else "?"})'

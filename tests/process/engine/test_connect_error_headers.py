@@ -119,7 +119,8 @@ def case_the_retry_of_a_compensation_reads_a_header(test):
 def case_a_parent_reads_a_header_of_its_childs_error(test):
     _, shop = set_up(test)
     child = {'namespace': test.namespace, 'name': 'child', 'version': '1.0.0'}
-    test.deploy(json.dumps({'document': {'dsl': '1.0.3', **child}, 'do': GET}))
+    head = {'dsl': '1.0.3', **child, 'metadata': {'pawl': {'defaults': 'standard'}}}
+    test.deploy(json.dumps({'document': head, 'do': GET}))
 
     tasks = caught(setting(why='$error.data.headers["x-why"]'),
                    body=only({'run': {'workflow': child}}))

@@ -19,7 +19,8 @@ from cluster import ROOT, STALL_S, listens, wait_until
 from hooks import Hooks, Signer
 from stored_files import StoredFiles
 
-ECHO = '''document: { dsl: '1.0.3', namespace: default, name: echo, version: '1.0.0' }
+ECHO = '''document: { dsl: '1.0.3', namespace: default, name: echo, version: '1.0.0',
+            metadata: { pawl: { defaults: standard } } }
 do: [ { same: { set: '${ . }' } } ]
 '''
 LISTEN = '''document: { dsl: '1.0.3', namespace: default, name: listen, version: '1.0.0' }

@@ -448,6 +448,9 @@ def sql_task(*statements: Json, resource: str = 'shop', **options: Json) -> dict
 class SqlService:
     """`pawl sql serve` on the cluster of the case. Each URL is in the file NAME.url."""
 
+    # A run fails with its step. Releases up to 0.8.0 reject this word, and do the same without it.
+    metadata: Json = {'pawl': {'defaults': 'standard'}}  # noqa: RUF012
+
     def __init__(self, test: Test, resources: dict[str, dict[str, Json]]) -> None:
         self.test, self.count = test, 0
         self.definitions: dict[str, str] = {}
@@ -478,7 +481,7 @@ class SqlService:
         self.count += 1
         name = f'd{self.count}'
         head = {'dsl': '1.0.3', 'namespace': self.test.namespace, 'name': name, 'version': '1.0.0',
-                'metadata': {'pawl': {'defaults': 'standard'}}}
+                'metadata': self.metadata}
         self.test.pawl_ok('def', 'deploy', self.test.write(
             f'{name}.json', json.dumps({'document': {**head, **(document or {})}, 'do': tasks})))
         return name
