@@ -251,8 +251,8 @@ def _added_in_0_3(session, test):
     for line in ('claim {}', 'show {}', 'claim {} --release', 'complete {} --data 7'):
         session.run('task ls')
         session.run(f'task {line}', task)
-    session.run('step complete {} --result 7', detach_new(api, 'clean'))
-    session.run('step fail {} --reason test', detach_new(api, 'infected'))
+    session.run('step complete {} --result 7', detach_new(api, 'clean', ''))
+    session.run('step fail {} --reason test', detach_new(api, 'infected', ''))
     current(api, 'scan')
     session.run('def stats scan --stats {} --stats-key {}', reader.address, reader.key)
     session.run('def types {} --lang go --out {}', session.released / 'examples/shop/order.yaml',

@@ -50,9 +50,10 @@ def serve(api, step_type, **result):
     return step
 
 
-def detach_new(api, workflow):
+def detach_new(api, workflow, options='defaults: standard'):
     """Starts a workflow of one step, detaches the step, and returns its key."""
-    api.deploy("document: {dsl: '1.0.3', namespace: shop, name: scan, version: '1.0.0'}\n"
+    api.deploy("document: {dsl: '1.0.3', namespace: shop, name: scan, version: '1.0.0',\n"
+               f'  metadata: {{pawl: {{{options}}}}}}}\n'
                'do: [{scan: {call: file.scan}}]')
     api.start('scan', workflow)
     worker = Worker(api, 'file.scan')
