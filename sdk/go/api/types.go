@@ -1150,8 +1150,8 @@ type UnknownStep struct {
 	// With "interrupted": "accepted" if the step failed after it took effect, or "abandoned" if
 	// the run continued without its branch. Otherwise "unfinished" for the clean-up of a cancelled
 	// function or the work after a commit, "dropped" for work that a function has left undone, or
-	// "unstarted" for a detached child whose start was rejected. "unfit" is a signal or an event of
-	// this "type" that its wait could not read.
+	// "unstarted" for a detached child whose start was rejected. "unfit" is a signal or an event
+	// of this "type" that its wait could not read.
 	Cause string `json:"cause,omitempty"`
 	// Its compensation ran; without a "note", possibly before the step took effect.
 	Compensated bool `json:"compensated,omitempty"`
