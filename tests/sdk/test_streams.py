@@ -99,7 +99,8 @@ def test_a_failed_step_streams_to_its_end(test, sdk):
     assert 300 < datetime.fromisoformat(issued['expiresAt']).timestamp() - time.time() <= 600
 
     own = follower.events()[-1]['run']
-    client.start('stream', 'w', {'value': [], 'until': test.path('release')})
+    client.call('start', definition='stream', workflowId='w', onConflict='queue',
+                inputJson=json.dumps({'value': [], 'until': test.path('release')}))
     issued = client.call('followToken', workflowId='w', key=own, count=600_000)
     page = httpx.get(sdk.environment['PAWL_URL'].split(',')[0] + issued['path'], trust_env=False)
     assert page.status_code == 200

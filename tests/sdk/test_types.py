@@ -273,7 +273,7 @@ def deploy_echoes(test, project):
                     'metadata': {'pawl': {'defaults': 'standard'}}}
         task, output = {'set': '${ . }'}, {'schema': {'document': schema}}
         if name in ('record', 'map'):
-            document['metadata'] = {'pawl': {'steps': {name: {'input': schema, 'output': schema}}}}
+            document['metadata']['pawl']['steps'] = {name: {'input': schema, 'output': schema}}
             task, output = {'call': name}, {'schema': {'document': True}}
         source = {'document': document, 'do': [{'only': task}]}
         test.pawl_ok('def', 'deploy', test.write('deployed.json', json.dumps(source)))

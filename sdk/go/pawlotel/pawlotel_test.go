@@ -49,7 +49,8 @@ func TestSpans(t *testing.T) {
 	recorder, sent := tracetest.NewSpanRecorder(), new(recordingTransport)
 	provider := sdk.NewTracerProvider(sdk.WithSpanProcessor(recorder))
 	namespace := pawltest.Namespace(t)
-	namespace.Deploy([]byte(`{document: {dsl: '1.0.3', namespace: a, name: pay, version: '1.0.0'},
+	namespace.Deploy([]byte(`{document: {dsl: '1.0.3', namespace: a, name: pay, version: '1.0.0',
+  metadata: {pawl: {defaults: standard}}},
   do: [{charge: {call: charge}}]}`))
 	worker := pawl.NewWorker(pawl.WorkerOptions{Connection: namespace.Connection, Logf: t.Logf})
 	worker.Use(pawlotel.Tracing(pawlotel.WithTracerProvider(provider)))

@@ -55,7 +55,7 @@ class CoreTest {
     namespace.deploy(
         "document: {dsl: '1.0.3', namespace: a, name: only, version: '"
             + version
-            + "'}\ndo: ["
+            + "', metadata: {pawl: {defaults: standard}}}\ndo: ["
             + tasks
             + "]");
   }

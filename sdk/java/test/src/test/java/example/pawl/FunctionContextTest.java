@@ -110,9 +110,8 @@ class FunctionContextTest {
     box.register(main).handle(ECHO, (input, step) -> step.baggage());
 
     for (var baggage : List.of(BAGGAGE, Map.<String, String>of())) {
-      assertEquals(
-          seenBy("a", baggage),
-          client.execute(main, 0, new StartOptions().workflowId("a").baggage(baggage)));
+      StartOptions options = new StartOptions().workflowId("a").onReuse("allow").baggage(baggage);
+      assertEquals(seenBy("a", baggage), client.execute(main, 0, options));
     }
     client.workflow("b").signalWithStart(main, 0, A.with(""), BAGGAGE);
     assertEquals(seenBy("b", BAGGAGE), client.workflow("b").result());
