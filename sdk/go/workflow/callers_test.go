@@ -79,7 +79,7 @@ func TestBaggageReachesFunctionsChildrenAndSteps(t *testing.T) {
 		"":                           "[top  ] <nil>",
 		pawl.EncodeBaggage(map[string]string{"a=1,tenant": "b"}): "INVALID",
 	} {
-		request := api.StartRequest{WorkflowID: "top", Baggage: baggage}
+		request := api.StartRequest{WorkflowID: "top", OnReuse: "allow", Baggage: baggage}
 		contains(t, fmt.Sprint(subject.Execute(background, namespace.Client, workflow.None{}, request)), want)
 	}
 }
