@@ -71,9 +71,9 @@ def test_starting(api):
         assert api.countWorkflows(**filters)['count'] == len(found)
         return found
     assert listed(definition='two') == listed(q='definition = two') == runs[::-1]
-    for status in ('failed', 'faulted'):
-        found = api.gateway.get(f'{SHOP}/workflows?status={status}').json['workflows']
-        assert [each['run'] for each in found] == [failed['run']]
+    found = api.gateway.get(f'{SHOP}/workflows?status=faulted').json['workflows']
+    assert [each['run'] for each in found] == [failed['run']]
+    assert api.gateway.get(f'{SHOP}/workflows?status=failed').status == 400
     assert listed(namespace='other') == [] and listed(namespace='-') == listed()
 
     # An incident ends the wait of a start, which has still succeeded.
