@@ -96,12 +96,14 @@ def wait_for_status(test, workflow, status):
     wait_until(f'{workflow} to be {status}', has_status)
 
 
-def test_why_offers_to_cancel_a_failed_job_only_if_that_compensates(test):
+def test_why_offers_no_cancel_of_a_failed_job_which_compensates_by_itself(test):
     test.cluster(1).form()
     serve(test, 'worker')
 
     assert 'cancel' not in start_until_stopped(test, 'job', 'plain', 'false')
-    assert 'pawl wf cancel' in start_until_stopped(test, 'job', 'charged', 'true')
+    assert 'pawl wf cancel' not in start_until_stopped(test, 'job', 'charged', 'true')
+    assert 'compensation-step-completed' in test.pawl_ok(
+        '-o', 'json', 'wf', 'history', 'charged').out
 
 
 def test_a_cancel_waits_for_the_settlement_of_a_committing_step(test):
