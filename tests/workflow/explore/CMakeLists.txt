@@ -61,7 +61,8 @@ explore(release_long search --depth 6 --only ${few} "*/${cheap}"
 explore(release_forks search
   --depth 4 --only fork,move,cancel,settle "safe/@(commit|function|eager)" plain/once)
 explore(release_doubts search --depth 3 --only lose,doubt,timeout,cancel,give-up,reject
-  "safe/${basic}/final*" "safe/@(catch|saga|timeout)/@(timeout|fork|retry|pause|child|extend)/final")
+  "safe/${basic}/final*"
+  "safe/@(catch|saga|timeout)/@(timeout|fork|retry|pause|child|extend)/final")
 explore(release_deep search --depth 3
   --only ${common} "*/!(*-*|batch|loop|jump)/@(once|commit|function)" --depth 4 "*/${cheap}")
 explore(release_answers search --depth 3 --only ${answers} "*/!(*-*|batch)/${cheap}")

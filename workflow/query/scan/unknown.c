@@ -102,12 +102,10 @@ static void step_pack(struct buffer *out, struct bytes workflow_id, const struct
                                         [NOTE_NO_EFFECT] = "no-effect",
                                         [NOTE_COMPENSATED] = "compensated",
                                         [NOTE_HANDLED] = "handled"};
-    static const char *const causes[] = {[LISTED_ACCEPTED] = "accepted",
-                                         [LISTED_ABANDONED] = "abandoned",
-                                         [LISTED_UNFINISHED] = "unfinished",
-                                         [LISTED_DROPPED] = "dropped",
-                                         [LISTED_UNFIT] = "unfit",
-                                         [LISTED_UNSTARTED] = "unstarted"};
+    static const char *const causes[] = {
+        [LISTED_ACCEPTED] = "accepted",     [LISTED_ABANDONED] = "abandoned",
+        [LISTED_UNFINISHED] = "unfinished", [LISTED_DROPPED] = "dropped",
+        [LISTED_UNFIT] = "unfit",           [LISTED_UNSTARTED] = "unstarted"};
     const bool has_cause =
         step->cause < sizeof causes / sizeof *causes && causes[step->cause] != NULL;
     const bool has_report = step->late.effect != EFFECT_UNSTATED;
