@@ -18,7 +18,13 @@ static void lint(struct bytes source, bool is_right)
     const enum pawl_error error = definition_lint((struct definition_text){.source = source},
                                                   task_kinds, &arena, &findings, &definition);
     assert(error == PAWL_OK);
-    assert((findings.error_count == 0) == is_right && (definition != NULL) == is_right);
+
+    /* A blocking finding prevents only the deployment of a definition that compiles. */
+    size_t compile_error_count = 0;
+    for (size_t i = 0; i < findings.count; i++)
+        if (findings.finding[i].error != PAWL_OK && !findings.finding[i].is_blocking)
+            compile_error_count++;
+    assert((compile_error_count == 0) == is_right && (definition != NULL) == is_right);
     definition_free(definition);
     arena_done(&arena);
 }

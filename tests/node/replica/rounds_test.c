@@ -100,7 +100,8 @@ static void report(struct single *single, bool is_failed)
         .step = single->handouts.step,
         .fence = single->handouts.fences[single->handouts.count - 1],
         .outcome = is_failed ? REPORT_FAILED : REPORT_COMPLETED,
-        .fault = {.type = bytes_string(is_failed ? "communication" : "")}};
+        .fault = {.type = bytes_string(is_failed ? "communication" : ""),
+                  .effect = is_failed ? EFFECT_NONE : EFFECT_UNSTATED}};
     single_request(single, 2, 1, 2, 12, REQUEST_REPORT, &schema_report, &message);
     assert_true(single->answers[2].is_here);
     assert_int_equal(single->answers[2].error, PAWL_OK);

@@ -11,7 +11,8 @@
 #include "workflow/definition/read/node.h"
 
 #define HEAD(name)                                                                                 \
-    "document: { dsl: '1.0.3', namespace: default, name: " name ", version: '1.0.0' }\n"
+    "document: { dsl: '1.0.3', namespace: default, name: " name ", version: '1.0.0',\n"            \
+    "  metadata: { pawl: { defaults: standard } } }\n"
 
 static struct single node;
 static struct id128 started;

@@ -104,7 +104,8 @@ static const struct decision *decide(struct world *world, struct command command
     return world_decide(world, &command);
 }
 
-/* The run can go on under the new version, as the engine says. */
+/* The run can go on under the new version, as the engine says. A changed input is among the
+ * consequences and not the refusals, because an operator can accept it. */
 static bool can_migrate(struct world *world)
 {
     const struct decision *decision =
@@ -113,6 +114,7 @@ static bool can_migrate(struct world *world)
                                                    .namespace_name = BYTES_LITERAL("shop"),
                                                    .workflow_id = BYTES_LITERAL("w"),
                                                    .version = BYTES_LITERAL("1.1.0"),
+                                                   .accepts_doubt = true,
                                                    .is_dry_run = true}});
     assert_true(decision->rejection == PAWL_OK || decision->rejection == PAWL_E_CONFLICT);
     return decision->rejection == PAWL_OK;

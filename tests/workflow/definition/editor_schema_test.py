@@ -48,7 +48,7 @@ def lint(pawl, documents):
     wrong = collections.defaultdict(list)
     for finding in json.loads(answer.stdout):
         if finding["severity"] == "error" and finding["reason"] not in BEHAVIOUR:
-            wrong[finding["file"]].append(finding["text"])
+            wrong[finding["file"]].append(finding["message"])
     return [wrong[name] for name in names]
 
 
@@ -67,7 +67,7 @@ def unwarned_options(pawl, schema):
         file.flush()
         answer = subprocess.run([pawl, "def", "lint", "-o", "json", file.name],
                                 capture_output=True, text=True, check=True)
-    warned = [finding["text"].split("'")[1] for finding in json.loads(answer.stdout)]
+    warned = [finding["message"].split("'")[1] for finding in json.loads(answer.stdout)]
     return collections.Counter(own + tasks) - collections.Counter(warned)
 
 

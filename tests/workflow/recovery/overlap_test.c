@@ -91,7 +91,7 @@ static void test_a_fork_takes_over_the_unknown_outcomes_of_a_child(void **state)
 static void test_a_fork_takes_over_the_unknown_outcomes_of_a_child_that_starts_late(void **state)
 {
     (void)state;
-    driver_deploy(KID(SAGA("a")));
+    driver_deploy(KID(WORK("a"))); /* a cancel would wait for a step with a compensation */
     steps_start(PLAIN DO(WORK("s") GUARD(FORK(CHILD("k", "kid") RAISE), "") WORK("c")));
     driver_delay_timers();
     step_complete("/s/");

@@ -202,7 +202,7 @@ static void test_undeliverable_result(void **state)
         {"call: charge, " BY_INPUT, REFUNDED, {IS_UNDELIVERABLE}},
         {"call: charge, " BY_OUTPUT, INCIDENT, {IS_UNDELIVERABLE}},
         {"call: charge, " ALSO_UNKNOWN, REFUNDED, {IS_UNDELIVERABLE}},
-        {"call: charge, " BY_INPUT, ASKED, {FAILS}},
+        {"call: charge, " BY_INPUT, KEPT, {FAILS}},
         {"call: charge", KEPT, {IS_UNDELIVERABLE}},
         {"try: [ { a: { call: charge, " BY_INPUT " } } ], catch: { retry: { delay: PT1S, "
          "limit: { attempt: { count: 1 } } } }",
@@ -221,12 +221,12 @@ static void test_function_whose_result_fails(void **state)
         {"call: checked, " BY_INPUT, REFUNDED, {COMPLETES}},
         {"call: nested, " BY_INPUT, REFUNDED, {COMPLETES}},
         {"call: plain, " BY_INPUT, REFUNDED, {IS_UNDELIVERABLE}},
-        {"call: plain, " BY_INPUT, ASKED, {FAILS}},
+        {"call: plain, " BY_INPUT, KEPT, {FAILS}},
         {"call: listed, " BY_INPUT, REFUNDED, {IS_UNDELIVERABLE}},
-        {"call: listed, " BY_INPUT, ASKED, {FAILS}},
+        {"call: listed, " BY_INPUT, KEPT, {FAILS}},
         {"call: last, " BY_INPUT, REFUNDED, {COMPLETES}},
-        {"call: looped, " BY_INPUT, KEPT, {COMPLETES}},
-        {"call: partial, " BY_INPUT, KEPT, {COMPLETES}},
+        {"call: looped, " BY_INPUT, ASKED, {COMPLETES}},
+        {"call: partial, " BY_INPUT, ASKED, {COMPLETES}},
     };
     check_all("function", examples, sizeof examples / sizeof examples[0]);
 }
@@ -237,17 +237,17 @@ static void test_function_whose_last_iteration_or_branch_fails(void **state)
     static const struct example examples[] = {
         {"call: twice, " BY_INPUT, REFUNDED, {COMPLETES, COMPLETES}},
         {"call: twice, " BY_OUTPUT, INCIDENT, {COMPLETES, COMPLETES}},
-        {"call: thrice, " BY_INPUT, KEPT, {COMPLETES, COMPLETES}},
+        {"call: thrice, " BY_INPUT, ASKED, {COMPLETES, COMPLETES}},
         {"call: deep, " BY_INPUT, REFUNDED, {COMPLETES, COMPLETES}},
-        {"call: again, " BY_INPUT, KEPT, {COMPLETES, COMPLETES}},
+        {"call: again, " BY_INPUT, ASKED, {COMPLETES, COMPLETES}},
         {"call: each, " BY_INPUT, REFUNDED, {COMPLETES, IS_UNDELIVERABLE}},
         {"call: each, " BY_INPUT, ASKED, {COMPLETES, FAILS}},
         {"call: lanes, " BY_INPUT, REFUNDED, {COMPLETES, COMPLETES}},
-        {"call: lane, " BY_INPUT, KEPT, {COMPLETES}},
+        {"call: lane, " BY_INPUT, ASKED, {COMPLETES}},
         {"call: summed, " BY_INPUT, REFUNDED, {COMPLETES, COMPLETES}},
-        {"call: unsummed, " BY_INPUT, KEPT, {COMPLETES}},
+        {"call: unsummed, " BY_INPUT, ASKED, {COMPLETES}},
         {"call: joined, " BY_INPUT, REFUNDED, {COMPLETES, COMPLETES}},
-        {"call: ahead, " BY_INPUT, KEPT, {COMPLETES}},
+        {"call: ahead, " BY_INPUT, ASKED, {COMPLETES}},
         {"call: raced, " BY_INPUT, REFUNDED, {COMPLETES}},
     };
     for (size_t i = 0; i < sizeof examples / sizeof examples[0]; i++)

@@ -200,7 +200,8 @@ static void test_fault_ends_whoever_is_in_the_same_task(void **state)
     begin(&world, HEAD "do:\n"
                        "- guarded:\n"
                        "    try: [ { both: { fork: { branches: [ " TWO_CALLS " ] } } } ]\n"
-                       "    catch: { do: [ { instead: { call: a.two } } ] }\n");
+                       "    catch: { do: [ { instead: { call: a.two,\n"
+                       "      metadata: { pawl: { harmless: true } } } } ] }\n");
     const struct command late = report_of(newest(&world, "b.one"), REPORT_COMPLETED);
     report(&world, "a.one", REPORT_FAILED);
     assert_at(&world, RUN_RUNNING, 1);
