@@ -29,7 +29,7 @@ BEYOND = [
     r"a map needs dsl 1.0.0 to 1.0.2$", r"^there is no time zone",
     r"is not a valid cron expression", r"without a 'schedule'$",
     r"there is no workflow data yet$", r"of every event, or of none$",
-    r"^a step with 'atMostOnce' .* cannot be 'harmless'",
+    r"^a step with 'atMostOnce' .* cannot be 'harmless'", r"^'commit' excludes 'compensate'",
     r"^'form' cannot contain expressions", r"^'background' must list names"]
 # Rules of lint that judge what a valid definition would do.
 BEHAVIOUR = {"code-injection", "sql-injection", "discarded-export", "uncorrelated-listen",
