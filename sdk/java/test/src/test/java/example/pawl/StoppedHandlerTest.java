@@ -42,7 +42,7 @@ class StoppedHandlerTest {
   void onceRollsItBack(TestNamespace namespace, Client client) throws InterruptedException {
     namespace.deploy(
         "document: {dsl: '1.0.3', namespace: a, name: only, version: '1.0.0', "
-        + "metadata: {pawl: {defaults: standard}}}\n"
+            + "metadata: {pawl: {defaults: standard}}}\n"
             + "do: [a: {call: copy}]");
     CountDownLatch begun = new CountDownLatch(1);
     try (Worker worker = Worker.builder().connection(namespace.connection()).build()) {

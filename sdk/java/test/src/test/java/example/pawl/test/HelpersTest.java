@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HelpersTest {
   private static final String DOCUMENT =
       "document: {dsl: '1.0.3', namespace: shop, name: %s, version: '1.0.0', "
-      + "metadata: {pawl: {defaults: standard}}}\ndo: [a: %s]";
+          + "metadata: {pawl: {defaults: standard}}}\ndo: [a: %s]";
 
   @ParameterizedTest
   @ValueSource(strings = {"first", "second"})
