@@ -28,7 +28,7 @@ def check_replacements(test: Any, gateway: Any) -> None:
     signal = 'wf', 'signal', 'a', 'deposited', '--start', 'account'
     assert test.pawl_ok(*signal).err == ''
     assert fail() in test.pawl_ok(*signal).err
-    assert fail() in test.pawl_ok('wf', 'start', 'account', '--id', 'a').err
+    assert fail() in test.pawl_ok('wf', 'start', 'account', '--id', 'a', '--on-reuse', 'allow').err
     fail()
     why = test.pawl_ok('wf', 'why', 'a')
     assert 'holds 2 unconsumed signals' in why.out

@@ -103,7 +103,7 @@ def case_failed_one_whose_id_is_taken(test):
     start = ('-o', 'json', 'wf', 'start', 'order', '--id', 'o-1')
     run = test.pawl_ok(*start, namespace=test.shop).json['run']
     test.check('it fails', test.pawl('wf', 'result', 'o-1', namespace=test.shop).code != 0)
-    test.pawl_ok(*start, namespace=test.shop)
+    test.pawl_ok(*start, '--on-reuse', 'allow', namespace=test.shop)
     test.pawl_ok('wf', 'cancel', run, namespace=test.shop)
     test.pawl('wf', 'result', run, namespace=test.shop)
     shown = test.pawl('-o', 'json', 'wf', 'show', run, namespace=test.shop)

@@ -172,7 +172,9 @@ def check_compensation(ledger: Ledger) -> None:
                                                                  'barrier': True}),
                         {'id': 'a', 'amount': 5})
     wait_until('the step', lambda: failpoints.is_reached('sql.before_begin'))
-    ledger.cancel(late)
+    ledger.test.pawl_ok('wf', 'cancel', late)
+    ledger.test.pawl_ok('wf', 'skip', late)  # the cancel waits for the step
+    assert ledger.outcome(late).code == 7
     failpoints.resume('sql.before_begin')
     assert ledger.take() == []
 
@@ -243,7 +245,7 @@ def check_old_rows(ledger: Ledger) -> None:
 def check_restore(ledger: Ledger) -> None:
     test, node, keyed = ledger.test, ledger.node, {'businessKey': KEY}
     listen = {'listen': {'to': {'one': {'with': {'type': 'deposit'}, 'correlate': {}}}},
-             'output': {'as': '.[0]'}}
+              'output': {'as': '.[0]'}}
     plain, named, plain_undone, named_undone = runs = [
         ledger.begin({'do': [{'next': listen}, {'book': ledger.reversible(options, options)},
                              {'stop': STOP}]}) for options in ({}, keyed, {}, keyed)]
