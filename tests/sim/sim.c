@@ -91,8 +91,7 @@ static void begin_hosts(struct sim *sim)
         add_host(sim, SIM_WITHDRAWER_HOST, withdrawer_new(&sim->hosts[SIM_WITHDRAWER_HOST]));
     if (plan->has_requester)
         add_host(sim, SIM_REQUESTER_HOST, requester_new(&sim->hosts[SIM_REQUESTER_HOST]));
-    if (plan->has_mender)
-        add_host(sim, index + 7, mender_new(&sim->hosts[index + 7]));
+    add_host(sim, index + 7, mender_new(&sim->hosts[index + 7]));
 }
 
 static void begin(struct sim *sim, uint64_t seed, const struct mix *mix, bool is_traced)

@@ -1,6 +1,9 @@
 /* The mender: a person who looks for what waits for one, and resolves it. What he knows may be old,
  * he asks for several things at once, and for some of them twice; so others seem to do the same. He
- * also waits for results, and wants to be told when these wait for him. */
+ * also waits for results, and wants to be told when these wait for him.
+ *
+ * Without the plan's `has_mender`, no definition asks for an operator, but a run still stops before
+ * a write that follows a caught failure. The mender then only accepts doubts, after the healing. */
 #include <stdlib.h>
 
 #include "tests/sim/actors/actors.h"
@@ -123,6 +126,9 @@ static void resolve(struct mender *mender, size_t number)
     struct random *random = &mender->host->random;
     struct resolve *resolve = &mender->resolves[number];
     const struct listed_incident *incident = any_known(mender);
+    if (!incident->is_doubt && !mender->host->sim->plan.has_mender)
+        return;
+
     *resolve = (struct resolve){.is_open = true, .request = random_id(random)};
     resolve->control = (struct msg_control){
         .namespace_name = BYTES_LITERAL(SIM_NAMESPACE),
@@ -192,9 +198,10 @@ static void watch_check(struct mender *mender, struct watch *watch)
 
 static void look_around(struct mender *mender)
 {
+    const struct sim *sim = mender->host->sim;
     struct random *random = &mender->host->random;
     host_timer(mender->host, random_between(random, 50000, 1000000), ABOUT_LIST);
-    if (mender->host->sim->is_finished)
+    if (sim->is_finished || (!sim->plan.has_mender && !sim->is_healing))
         return;
     if (!mender->is_listing)
         list(mender);
@@ -203,6 +210,9 @@ static void look_around(struct mender *mender)
     const size_t resolve_number = random_below(random, RESOLVES_MAX);
     if (mender->known_count > 0 && !is_at_rest(mender) && !mender->resolves[resolve_number].is_open)
         resolve(mender, resolve_number);
+    if (!sim->plan.has_mender)
+        return;
+
     const size_t watch_number = random_below(random, WATCHES_MAX);
     if (!mender->watches[watch_number].is_open)
         watch_begin(mender, watch_number);

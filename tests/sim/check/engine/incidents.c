@@ -259,7 +259,7 @@ static void resolved_add(struct sim *sim, uint64_t index, struct id128 run, stru
 void incidents_entry(struct sim *sim, uint64_t index, const struct entry *entry)
 {
     struct arena arena = {0};
-    for (size_t i = 0; i < entry->write_count && sim->plan.has_mender; i++) {
+    for (size_t i = 0; i < entry->write_count; i++) {
         const struct row_write *write = &entry->writes[i];
         struct journal_record record;
         struct id128 request;
