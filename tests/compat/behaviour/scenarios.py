@@ -114,6 +114,7 @@ TABLE = (
     ('post', request('post'), ('parsed-retry',), ('garbled',)),
     ('search', repeatable(request('post')), ('parsed-retry',), ('garbled',)),
     ('script', PROGRAM, ('safe-once-decided-saga',), ('3',)),
+    ('post', repeatable(request('post')), ('decided-saga',), ('503',)),
 )
 
 
