@@ -49,7 +49,8 @@ def test_only_imported_definitions_keep_the_old_rules(test, cluster):
         ('1.0.1', '', '', (7, 0)),  # `.` is the error now
         ('1.0.2', '.retries', '$input.retries', (7, 1)),  # the last error is no longer ignored
     ):
-        changed = text.replace("'1.0.0'", f"'{version}'").replace(old, new)
+        head = f"'{version}', metadata: {{ pawl: {{ defaults: standard }} }}"
+        changed = text.replace("'1.0.0'", head).replace(old, new)
         test.pawl_ok('def', 'deploy', test.write('changed.yaml', changed))
         assert outcome(version) == expected
 
