@@ -188,5 +188,5 @@ def test_runs_without_defaults_neither_repeat_nor_pause(test: Any, sample: Sampl
     assert len(bank.of('/pay')) == 1
     assert _books(test) == {'refund': ['work', 'refund'], 'retry': 3 * ['work'], 'job': ['work']}
 
-    ask(test, """wf start job --id job -i '"job"'""")
+    ask(test, """wf start job --id job --on-reuse allow -i '"job"'""")
     wait_until('the second job', lambda: _books(test)['job'] == ['work', 'work'])
