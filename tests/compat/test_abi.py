@@ -11,7 +11,7 @@ HEADER = ROOT / 'client' / 'pawl.h'
 # The changelog has the upgrade step of each. They came with a new soname.
 REMOVED = {'pawl_schedules()', 'PAWL_E_WAITS_FOR_PERSON'}
 MOVED = re.compile(r'pawl_problem\.(effect|is_retryable|message|data_\w+|is_data_omitted)'
-                   r'|pawl_publish\.(on_reuse|baggage)|PAWL_REUSE_ALLOW')
+                   r'|pawl_publish\.(on_reuse|baggage|started_run)|PAWL_REUSE_ALLOW')
 
 
 def _interface(release, scratch):

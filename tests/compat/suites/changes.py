@@ -118,6 +118,24 @@ CHANGES: tuple[Change, ...] = (
         'test_function_patterns::test_handlers_share_a_lock_across_continuations': 'failed',
         'TestIsTimeoutAcceptsTheTimeoutThatErrTimeoutMisses': 'failed',
     }),
+    Change('A wait that the function had left took a signal, with only a warning.', {
+        'test_function_sandbox::test_a_lost_wait_that_takes_a_signal_is_reported[False]': 'failed',
+        'test_function_sandbox::'
+        'test_polling_with_new_tasks_is_reported_without_any_signal': 'failed',
+        'functions::a wait that has lost a race is reported': 'failed',
+        'TestASignalThatDoneHasMissedPausesTheRunUntilPollTakesIt': 'failed',
+    }),
+    Change('An acknowledged message of another type was dropped, and only logged.', {
+        'test_function_sandbox::'
+        'test_an_event_reaches_only_the_run_that_it_names': 'passed, 1 unsettled',
+        'functions::early signals wait in order, and a timeout loses none': 'failed, 1 unsettled',
+        'functions::'
+        'a schema that is added later drops the signal that has stopped a run':
+            'passed, 1 unsettled',
+    }),
+    Change('A start without a reuse policy ran a finished ID again.', {
+        'TestBaggageReachesFunctionsChildrenAndSteps': 'failed',
+    }),
     Change('A transactional step committed after a checked exception.', {
         'CheckedRollbackTest::itIsRolledBackOrWarnedOfUnlessARuleNamesIt #3': 'failed',
     }),
