@@ -9,8 +9,8 @@ from releases import LAST
 
 # The changelog has the upgrade step of each, and that of --names legacy.
 REMOVED = {'node compact', 'worker drain --over', 'auth create --kind person',
-           'def deploy --pedantic', 'def lint --pedantic', 'wf ls --status failed',
-           'wf count --status failed', 'wf keys --status failed'}
+           'def deploy --pedantic', 'def lint --pedantic', 'def ls --unsafe',
+           'wf ls --status failed', 'wf count --status failed', 'wf keys --status failed'}
 
 
 def _rejected_today(test, today, release):

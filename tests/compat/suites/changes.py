@@ -124,6 +124,7 @@ CHANGES: tuple[Change, ...] = (
         'test_polling_with_new_tasks_is_reported_without_any_signal': 'failed',
         'functions::a wait that has lost a race is reported': 'failed',
         'TestASignalThatDoneHasMissedPausesTheRunUntilPollTakesIt': 'failed',
+        'FunctionWarningTest::aSignalThatChecksHaveMissedIsAnIncidentThatAPollRepairs': 'failed',
     }),
     Change('An acknowledged message of another type was dropped, and only logged.', {
         'test_function_sandbox::'
@@ -132,6 +133,7 @@ CHANGES: tuple[Change, ...] = (
         'functions::'
         'a schema that is added later drops the signal that has stopped a run':
             'passed, 1 unsettled',
+        'FunctionTest::malformedDataIsSkipped': 'passed, 2 unsettled',
     }),
     Change('A start without a reuse policy ran a finished ID again.', {
         'TestBaggageReachesFunctionsChildrenAndSteps': 'failed',
