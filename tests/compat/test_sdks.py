@@ -1,6 +1,7 @@
 """Released and current SDKs, gateways and programs work together. The programs are the conformance
 drivers."""
 
+import re
 import shutil
 import subprocess
 import sys
@@ -170,14 +171,28 @@ def test_several_namespaces_in_one_process_work_with_a_released_gateway(test, pr
     tenants.stop_and_check()
 
 
+def _omit_standard(monkeypatch, client):
+    """The last release rejects that value, and gives its rules to a definition without the key."""
+    member = re.compile(r',\s*"?metadata"?: [{" ]+pawl"?: [{" ]+defaults"?: "?standard"? ?} ?}')
+    call = client.call
+
+    def call_without(op, **members):
+        if op == 'deploy':
+            members['source'] = member.sub('', members['source'])
+        return call(op, **members)
+
+    monkeypatch.setattr(client, 'call', call_without)
+
+
 @pytest.mark.parametrize('language', LANGUAGES)
 @pytest.mark.parametrize('release', [LAST], ids=str)
-def test_todays_sdk_works_with_a_released_gateway(test, release, language):
+def test_todays_sdk_works_with_a_released_gateway(test, monkeypatch, release, language):
     release.programs().use(test)
     test.cluster(1).form()
     gateway = Gateway(test).start()
     sdk = drivers.Sdk(test, language, gateway.url, gateway.token)
     client = sdk.client()
+    _omit_standard(monkeypatch, client)
     for name in ('listen', 'caught'):
         client.deploy(name)
     _use_client(client)

@@ -194,9 +194,12 @@ def _let_lead(test, cluster, nodes):
 
 def _use_everything(test, what, nodes):
     """Each command at each of these nodes, whoever leads."""
+    with open(HOLD) as file:  # the step of CHANGELOG.md for a file that both releases deploy
+        hold = test.write('hold.yaml', file.read().replace(
+            'document:\n', 'document:\n  metadata: { pawl: { defaults: safe } }\n'))
     for node in nodes:
         held, backup = f'{what}-{node.name}', test.path(f'{what}-{node.name}.pawl')
-        for words in (('def', 'deploy', HOLD), ('def', 'ls'), ('def', 'show', 'hold'),
+        for words in (('def', 'deploy', hold), ('def', 'ls'), ('def', 'show', 'hold'),
                       ('wf', 'start', 'hold', '--id', held), ('wf', 'show', held),
                       ('wf', 'ls'), ('wf', 'history', held), ('cluster', 'status'),
                       ('node', 'status'), ('cluster', 'voters', '3'), ('backup', 'create', backup)):
