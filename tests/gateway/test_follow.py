@@ -331,7 +331,7 @@ def test_a_stalled_reader_holds_little_and_is_disconnected(test, has_token):
     shop = Shop(test, *(() if has_token else ('--idle-timeout', '5s', '--read-timeout', '5s')))
     test.write('release', '')
     shop.talk(200, every_ms=2, padding=50000)
-    queued = queued_bytes(shop.guest(shop.issue(ttlMs=4000)) if has_token else shop.follow())
+    queued = queued_bytes(shop.guest(shop.issue(ttlMs=6000)) if has_token else shop.follow())
     start_worker(test)
 
     sizes = []

@@ -8,7 +8,7 @@ import pathlib
 import pytest
 
 import ledger
-from cluster import wait_until
+from cluster import STALL_S, wait_until
 
 
 def start_copies(test, sdk, client, ways, **options):
@@ -42,8 +42,9 @@ def test_a_copy_that_stops_at_its_timeout_keeps_its_source(test, sdk):
     client.start('echo', 'ready')
     client.result('ready')
 
+    # The timeout counts from the start, and each handler has to begin before it.
     workflows = start_copies(test, sdk, client, ['polling', 'waiting', 'saving'],
-                             timeout={'after': 'PT3S'})
+                             timeout={'after': {'seconds': 2 * STALL_S}})
     for workflow in workflows:
         wait_until('the timeout', lambda w=workflow: len(books(sdk, w)) > 1
                    or client.call('show', workflowId=w)['status'] != 'running')

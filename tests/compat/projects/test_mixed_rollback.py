@@ -5,7 +5,7 @@ import os
 import shutil
 
 import pytest
-from cluster import SHIPPED, SUPPORT, copy_directory, wait_until
+from cluster import SHIPPED, STALL_S, SUPPORT, copy_directory, wait_until
 from releases import LAST
 from scenario import hold_version
 
@@ -18,7 +18,10 @@ class Mixed:
     def __init__(self, test, today):
         self.test, self.builds = test, {'old': LAST.programs(), 'new': today}
         self.builds['old'].use(test)
-        self.cluster = test.cluster(3, **SHIPPED).form()
+        self.cluster = test.cluster(3, **SHIPPED)
+        for node in self.cluster.nodes:  # In both releases, a stall must not depose the leader.
+            node.more += ['--election-timeout', f'{STALL_S}s']
+        self.cluster.form()
         test.pawl_ok('def', 'deploy', os.path.join(SUPPORT, 'hold.yaml'))
         today.use(test)
         self.nodes, self.started = self.cluster.nodes, []
@@ -145,6 +148,7 @@ def test_a_copy_that_has_noticed_stays_non_voting_among_old_nodes(test, today, r
     copied.start()
     wait_until('it to notice', lambda: ROLLED_BACK in copied.said())
     informed.kill()
+    copied.stop()  # The log line can precede the record of the rollback, which a kill would lose.
     mixed.restart(copied, release)
     absent.start()
     mixed.assert_no_start_is_acknowledged()

@@ -5,13 +5,13 @@ import shutil
 
 import pytest
 
-from cluster import SUPPORT, copy_directory, free_ports, wait_until
+from cluster import SUPPORT, Failed, copy_directory, free_ports, stored_bound, wait_until
 
 ROLLED_BACK = 'less than it once acknowledged'
 
 
-def begin(test):
-    cluster = test.cluster(3, election_timeout='1s')
+def begin(test, election_timeout='1s'):
+    cluster = test.cluster(3, election_timeout=election_timeout)
     for node in cluster.nodes:
         node.http = f'127.0.0.1:{free_ports(1)[0]}'
         node.more += ['--http', node.http]
@@ -32,8 +32,34 @@ def report(test, node):
     return test.pawl('-o', 'json', 'cluster', 'status', at=node).json
 
 
+def reasons_in(status):
+    return {problem['reason'] for problem in status['problemReasons']}
+
+
 def reasons(test, node):
-    return {problem['reason'] for problem in report(test, node)['problemReasons']}
+    return reasons_in(report(test, node))
+
+
+def wait_report(test, node, what, holds):
+    """A report takes a node that answers late for one that is down, so one look is not enough."""
+
+    def look():
+        status = report(test, node)
+        if not holds(status):
+            raise Failed(str(status))
+        return status
+
+    return wait_until(what, look)
+
+
+def count_up(status):
+    return sum(node['up'] for node in status['nodes'])
+
+
+def leader_first(cluster):
+    """Returns each node once, even if the leader changes."""
+    leader = cluster.leader()
+    return [leader, *(node for node in cluster.nodes if node is not leader)]
 
 
 def copy(cluster, node):
@@ -51,14 +77,6 @@ def put_back(node):
     copy_directory(node.data + '.old', node.data)
 
 
-def stored_bound(holder, of):
-    """Reads the file as docs/internals/log-format.md describes it."""
-    with open(holder.path('log', 'bounds'), 'rb') as file:
-        sector = file.read()
-    words = [int.from_bytes(sector[at : at + 8], 'little') for at in range(24, 504, 8)]
-    return dict(zip(words[1::3], words[2::3][: words[0]], strict=False)).get(of, 0)
-
-
 def outdate_copies(test, cluster, workflow):
     """Starts one workflow, and waits until every node has stored that all others have it."""
     start(test, workflow)
@@ -67,7 +85,7 @@ def outdate_copies(test, cluster, workflow):
     ids = [node.status()['node'] for node in cluster.nodes]
     wait_until(
         'the bounds to be stored',
-        lambda: all(stored_bound(node, of) >= index for node in cluster.nodes for of in ids),
+        lambda: all(stored_bound(at.data, of) >= index for at in cluster.nodes for of in ids),
     )
 
 
@@ -99,8 +117,7 @@ def test_a_follower_is_refilled_under_the_same_leader(test, needs_snapshot):
 
 def test_a_copy_cannot_elect_a_node_that_missed_a_start(test):
     cluster = begin(test)
-    informed = cluster.leader()
-    copied, absent = cluster.followers()
+    informed, copied, absent = leader_first(cluster)
     copy(cluster, copied)
     outdate_copies(test, cluster, 'before')
     absent.kill()
@@ -121,7 +138,7 @@ def test_a_copy_cannot_elect_a_node_that_missed_a_start(test):
     os.remove(copied.path('log', 'bounds'))
     copied.start()
     assert wait_until('it to run', lambda: copied.status().get('recoveryCause')) == 'rolled-back'
-    assert 'non-voting' in copied.get('/readyz?exclude=leader')[1]
+    wait_until('its readiness', lambda: 'non-voting' in copied.get('/readyz?exclude=leader')[1])
 
     absent.start()
     informed.start()
@@ -132,7 +149,7 @@ def test_a_copy_cannot_elect_a_node_that_missed_a_start(test):
 def test_the_only_complete_log_is_elected(test):
     """The leader goes back, and so does a follower, to a later copy."""
     cluster = begin(test)
-    victims = [cluster.leader(), *cluster.followers()[1:]]
+    victims = leader_first(cluster)[:2]
     for node in victims:
         copy(cluster, node)
         outdate_copies(test, cluster, node.name)
@@ -168,19 +185,26 @@ def test_copies_of_all_stopped_nodes_raise_no_alarm(test):
 
 def test_a_follower_that_accepts_no_entries_does_not_count(test):
     cluster = begin(test)
-    leader = cluster.leader()
-    stalled = cluster.followers()[0]
     cluster.wait_level()
+    leader, stalled, _ = leader_first(cluster)
     stalled.failpoints.pause_at('log-append')
     start(test, 'missed')
 
-    wait_until('the status to notice', lambda: 'node-stalled' in reasons(test, leader))
-    status = report(test, leader)
+    def has_noticed(status):
+        return count_up(status) == 3 and 'node-stalled' in reasons_in(status)
+
+    status = wait_report(test, leader, 'the status to notice', has_noticed)
     assert (status['failureTolerance'], status['restartNext']) == (0, None)
     wait_until('it not to be ready', lambda: 'accepts no entries' in stalled.get('/readyz')[1])
-    assert 'accepts no entries' in stalled.said()
+    wait_until('its log line', lambda: 'accepts no entries' in stalled.said())
     series = f'pawl_raft_peer_lag_seconds{{peer="{stalled.status()["node"]}"}} '
-    assert float(leader.metrics().split(series)[1].split()[0]) > 2
+
+    def lag_s():
+        """Only the current leader has the series."""
+        rest = cluster.leader().metrics().partition(series)[2]
+        return float(rest.split()[0]) if rest else 0
+
+    wait_until('the metric to notice', lambda: lag_s() > 2)
 
     stalled.failpoints.resume('log-append')
     wait_healed(test, cluster)
@@ -204,31 +228,38 @@ def test_moved_nodes_that_wait_for_the_third_are_not_lost(test):
     for node in early:
         node.start()
 
-    wait_until('both to answer', lambda: sum(n['up'] for n in report(test, early[0])['nodes']) == 2)
-    assert reasons(test, early[0]) == {'node-down', 'node-waiting', 'no-leader'}
+    expected = 2, {'node-down', 'node-waiting', 'no-leader'}
+    wait_report(test, early[0], 'both', lambda it: (count_up(it), reasons_in(it)) == expected)
     late.start()
     wait_healed(test, cluster)
 
 
 def test_all_have_moved_and_the_most_recent_log_has_lost_its_store(test):
-    cluster = begin(test)
+    cluster = begin(test, '5s')  # The leader has to take a start after its followers have gone.
     start(test, 'kept')
     cluster.wait_level()
     cluster.compact_logs(lambda: start(test, 'compacted'))
-    damaged = cluster.leader()
-    intact = cluster.followers()
+    damaged, *intact = leader_first(cluster)
     for node in intact:
         node.kill()
-    test.pawl('--timeout', '500ms', 'wf', 'start', 'hold', namespace='shop', at=damaged)
+    shared_index = damaged.status()['lastIndex']
+    client = test.spawn('client', test.words('wf', 'start', 'hold', namespace='shop', at=damaged))
+    wait_until('a further entry', lambda: damaged.status()['syncedIndex'] > shared_index)
+    client.kill()
     damaged.kill()
     with open(damaged.path('store', 'data.mdb'), 'r+b') as store:
         store.write(b'x' * 16384)
 
     move_all(cluster)
+    for node in cluster.nodes:
+        node.timing['election_timeout'] = '1s'
     cluster.start()
+
+    def is_lost(status):
+        return count_up(status) == 3 and 'quorum-lost' in reasons_in(status)
+
     for asked in cluster.nodes:
-        wait_until('the stall to be reported', lambda at=asked: 'quorum-lost' in reasons(test, at))
-        problems = '\n'.join(report(test, asked)['problems'])
+        problems = '\n'.join(wait_report(test, asked, 'the lost quorum', is_lost)['problems'])
         assert f'{damaged.name} has the most recent log but a corrupt store' in problems
         assert 'does not answer' not in problems
         assert 'permanently lost' not in problems

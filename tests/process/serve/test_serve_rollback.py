@@ -3,7 +3,7 @@
 import re
 import shutil
 
-from cluster import copy_directory, wait_until
+from cluster import copy_directory, stored_bound, wait_until
 from machines import Site
 
 
@@ -28,14 +28,15 @@ def test_the_node_gets_the_query(test):
 
 
 def test_a_copy_and_an_absent_node(test):
-    intact, copied, absent = Site(test, 3).start()
+    machines = intact, copied, absent = Site(test, 3).start()
     copied.stop()
     shutil.rmtree(copied.data / 'parts')
     copy_directory(str(copied.data), test.path('copy'))
     copied.start().wait_ready()
     intact.deploy('default', 'order', {'set': {'ok': True}})
-    index = int(intact.pawl('node', 'status')['commitIndex'])
-    wait_until('the store', lambda: int(copied.pawl('node', 'status')['flushedIndex']) >= index)
+    index = max(int(machine.pawl('node', 'status')['commitIndex']) for machine in machines)
+    node = int(copied.pawl('node', 'status')['nodeId'])
+    wait_until('the bound', lambda: stored_bound(intact.data, node) >= index)
     for machine in (absent, copied, intact):
         machine.stop()
 
@@ -49,16 +50,16 @@ def test_a_copy_and_an_absent_node(test):
     assert free_bytes(copied) > 0
     assert '[-]replication' in copied.expect(503, 'monitor', '/readyz/node?exclude=leader')
     both = '?exclude=replication&exclude=leader'
-    assert copied.request('monitor', f'/readyz/node{both}') == (200, 'ok\n')
-    assert 'node:' not in copied.request('monitor', f'/readyz{both}')[1]
+    assert copied.expect(200, 'monitor', f'/readyz/node{both}') == 'ok\n'
+    wait_until('the node', lambda: 'node:' not in copied.request('monitor', f'/readyz{both}')[1])
 
     advice = (
         'n2 was started from an older copy and cannot vote; start n3 with its data; '
         'only if that data is lost, stop all nodes, then recover from n1'
     )
     for machine in (intact, copied):
-        wait_until('the advice', lambda at=machine: advice in status(at))
-        assert not re.search('cluster status|votes are needed', status(machine))
+        text = wait_until('the advice', lambda at=machine: advice in (it := status(at)) and it)
+        assert not re.search('cluster status|votes are needed', text)
     rejected = test.pawl_expiring('--connection', intact.data / 'pawl.sock', 'wf', 'start', 'order')
     assert 'votes are needed' not in rejected.err
     assert 'hint: run pawl cluster status' in rejected.err

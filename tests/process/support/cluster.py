@@ -117,6 +117,18 @@ def copy_directory(source, target):
     shutil.copytree(source, target, ignore=shutil.ignore_patterns('pawl.sock'))
 
 
+def stored_bound(data, of):
+    """Returns the index that a data directory knows the node with the ID `of` to have reached. It
+    reads the file as docs/internals/log-format.md describes it."""
+    try:
+        with open(os.path.join(data, 'log', 'bounds'), 'rb') as file:
+            sector = file.read()
+    except FileNotFoundError:
+        return 0
+    words = [int.from_bytes(sector[at : at + 8], 'little') for at in range(24, 504, 8)]
+    return dict(zip(words[1::3], words[2::3][: words[0]], strict=False)).get(of, 0)
+
+
 class Outcome:
     """What a command came to."""
 
