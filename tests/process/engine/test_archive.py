@@ -193,7 +193,8 @@ def _count(test, query):
 
 def _open_unsettled(test):
     _open(test)
-    parent = WHOLE.replace('name: part', 'name: failing')
+    parent = WHOLE.replace('name: part', 'name: failing').replace(
+        'name: whole', 'name: whole, metadata: { pawl: { defaults: standard } }')
     for name, text in (('failing', FAILING), ('doubtful', DOUBTFUL), ('whole', parent)):
         test.pawl_ok('def', 'deploy', test.write(f'{name}.yaml', text))
     for kind, script in (('room.book', 'echo true'), ('bank.charge', 'kill -9 $$')):
