@@ -137,6 +137,11 @@ CHANGES: tuple[Change, ...] = (
     }),
     Change('A start without a reuse policy ran a finished ID again.', {
         'TestBaggageReachesFunctionsChildrenAndSteps': 'failed',
+        'FunctionContextTest::baggageReachesChildrenAndSteps': 'failed',
+    }),
+    Change('The handle of a function signalled another start of its ID.', {
+        'test_function_background::test_a_handle_spares_the_other_starts_of_its_id': 'failed',
+        'function-workers::a handle spares the other starts of its ID': 'failed',
     }),
     Change('A transactional step committed after a checked exception.', {
         'CheckedRollbackTest::itIsRolledBackOrWarnedOfUnlessARuleNamesIt #3': 'failed',
