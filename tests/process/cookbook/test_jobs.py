@@ -79,7 +79,8 @@ class Office:
         return self.machine.pawl('-n', 'office', *words)
 
     def run(self, name, /, **data):
-        return self.pawl('wf', 'start', name, '--id', name, '--wait', '-i', json.dumps(data))
+        return self.pawl('wf', 'start', name, '--id', name, '--on-reuse', 'allow', '--wait',
+                         '-i', json.dumps(data))
 
     def history(self, name):
         return json.dumps(self.pawl('wf', 'history', name))

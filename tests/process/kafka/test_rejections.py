@@ -24,7 +24,9 @@ pytestmark = pytest.mark.kafka
 # for which the mock delays a join: a refresh at that time can make a consumer join again.
 REFRESH = {'topic.metadata.refresh.interval.ms': 700, 'metadata.max.age.ms': 900_000}
 HOLD = 'do: [ { hold: { listen: { to: { one: { with: { type: never }, correlate: {} } } } } } ]'
-STRICT = 'input: { schema: { document: { type: string } } }\n' + PLAIN
+STRICT = '''document: { dsl: '1.0.3', namespace: shop, name: strict, version: '1.0.0' }
+input: { schema: { document: { type: string } } }
+''' + PLAIN
 RULES = '''
 in:
   - { topic: orders, if: .start, start: { definition: '${ .start }', workflowId: '${ .id }' } }
@@ -37,8 +39,9 @@ deadLetterTopic: rejected
 def test_a_rejected_record_is_a_dead_letter_and_nothing_else_is(test):
     node = test.cluster(1).form().nodes[0]
     kafka = kafka_start(test, False, {'orders': 2, 'rejected': 1})
-    for name, body in (('plain', PLAIN), ('hold', HOLD), ('strict', STRICT)):
+    for name, body in (('plain', PLAIN), ('hold', HOLD)):
         deploy(test, name, body)
+    test.deploy(STRICT)  # a standard definition would start, and then fail
     shop(test, 'quota', 'set', 'payload=1KiB')
     bridge = Bridge(test, kafka, RULES, permissions='shop/start,shop/signal')
     bridge.head = 'name: shop\nnamespace: overridden\n'
