@@ -31,7 +31,7 @@ export function relaySource({ namespace, model }: Relay): string {
   version: '1.0.0'
   summary: Asks a model for the designer
   # The designer shows a failure immediately, so the run neither retries nor opens an incident.
-  metadata: { pawl: { defaults: safe, onFault: compensate } }
+  metadata: { pawl: { onFault: compensate } }
 do:
   - once:
       try:

@@ -22,7 +22,7 @@ import {
   update,
   when,
 } from '../../../test/support/kit';
-import type { Action, Block, Field } from './process';
+import type { Action, Block, Field, Process } from './process';
 import { definitionOf, findingsOf, verdictsOf } from '../../../test/support/engine';
 import { read } from './read';
 import { render } from './text';
@@ -262,4 +262,21 @@ test('only the block that was changed by hand becomes custom, and nothing is los
     ['Europe/Berlin', 'Mars'],
   ];
   for (const [from = '', to = ''] of broken) expect(read(edited(from, to))).toBeUndefined();
+});
+
+test('a schedule omits no late start, and an older design that does still opens', () => {
+  const process: Process = {
+    ...processOf([], [service('bill')], 'Done'),
+    schedule: { every: 'month', day: 1, at: '08:00' },
+  };
+  const text = JSON.stringify(definitionOf(process));
+  expect(text).not.toContain('catchUp');
+
+  const withCatchUp = (period: string): unknown =>
+    JSON.parse(text.replace('"overlap":"skip"', `$&,"catchUp":"${period}"`));
+  expect(withCatchUp('PT1H')).toHaveProperty('document.metadata.pawl.schedule.catchUp');
+  expect(read(withCatchUp('PT1H'))).toEqual(process);
+  expect(write(process, withCatchUp('PT1H'))).toEqual(definitionOf(process));
+  // An edit would lose a period that a user has written.
+  expect(read(withCatchUp('PT5M'))).toBeUndefined();
 });

@@ -6,6 +6,7 @@ import { isDesigned, settingsOf } from './marker';
 import { withoutOnMigrate } from './migration';
 import { withBackgroundNotices } from './notices';
 import { REQUEST, type Block, type Process } from './process';
+import { withoutOldCatchUp } from './schedule';
 import { idOfPart, keepsRecord, parseName, partName } from './taskNames';
 import type { Task } from './tasks';
 import { allBlocks } from './tree';
@@ -118,7 +119,7 @@ export function read(definition: unknown): Process | undefined {
   if (!isObject(definition) || !isDesigned(definition)) return undefined;
   try {
     if (!known.has(definition))
-      known.set(definition, readOrThrow(withBackgroundNotices(definition)));
+      known.set(definition, readOrThrow(withoutOldCatchUp(withBackgroundNotices(definition))));
   } catch (error) {
     // The settings are text that anyone can edit, so they may have any shape.
     if (!(error instanceof TypeError)) throw error;

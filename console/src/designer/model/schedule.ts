@@ -1,4 +1,5 @@
 // A schedule in words, as a cron expression, and as its next times.
+import { isObject, valueAt } from '../../lib/json';
 import type { Schedule } from './process';
 
 export const WEEKDAYS = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturday'.split(' ');
@@ -51,4 +52,20 @@ export function nextTimes(schedule: Schedule, zone: string, now: number, count: 
     times.push(...ofDay.filter((time) => time > local));
   }
   return times.slice(0, count);
+}
+
+/**
+ * Older designs omit a start that is over an hour late. Returns the definition without that
+ * setting, as the next edit writes it.
+ */
+export function withoutOldCatchUp(definition: unknown): unknown {
+  const path = ['document', 'metadata', 'pawl', 'schedule'];
+  if (valueAt(definition, ...path, 'catchUp') !== 'PT1H') return definition;
+
+  const without = (value: unknown, [key, ...rest]: string[]): unknown => {
+    if (!isObject(value)) return value;
+    if (key !== undefined) return { ...value, [key]: without(value[key], rest) };
+    return Object.fromEntries(Object.entries(value).filter(([name]) => name !== 'catchUp'));
+  };
+  return without(definition, path);
 }

@@ -555,7 +555,7 @@ export function write(process: Process, base: unknown, problems?: string[]): Mem
     onSet: process.format === 1 ? undefined : onSetJq(records, zone),
     onMigrate: process.format === 1 ? undefined : onMigrateOf(process, records),
     request: requestOf(process, scope),
-    schedule: schedule && { timeZone: zone, overlap: 'skip', catchUp: 'PT1H' },
+    schedule: schedule && { timeZone: zone, overlap: 'skip' },
   });
   const designer = plain({
     ...process,
