@@ -12,6 +12,7 @@ import {
   removeBlock,
 } from '../../src/designer/model/tree';
 import { write } from '../../src/designer/model/write';
+import { isObject, valueAt } from '../../src/lib/json';
 import { definitionOf, findingsOf, verdictsOf } from '../support/engine';
 import { interpret, type Story } from './interpreter';
 import { diceOf, soundProcess } from './random';
@@ -36,9 +37,20 @@ beforeAll(async () => {
   }
 }, 600_000);
 
+/**
+ * Once a deadline has interrupted a step without an undo, a run stops before its next write. The
+ * interpreter has no operator, so the engine gets such steps as harmless.
+ */
+const withHarmlessSteps = (definition: unknown): unknown =>
+  JSON.parse(JSON.stringify(definition), (_, value: unknown) => {
+    if (!isObject(value) || value.call !== 'api.shop') return value;
+    if (valueAt(value, 'metadata', 'pawl', 'compensate') || !value.with) return value;
+    return { ...value, metadata: { pawl: { harmless: true } } };
+  });
+
 function disagreements(chosen: typeof cases) {
   const trials = chosen.map(({ definition, stories }) => ({
-    definition,
+    definition: withHarmlessSteps(definition),
     scenarios: Object.fromEntries(stories.map(({ scenario }, at) => [`s${at}`, scenario])),
   }));
   const verdicts = verdictsOf(trials);
