@@ -96,7 +96,7 @@ def test_a_rejected_record_is_a_dead_letter_and_nothing_else_is(test):
     bridge.wait_not_ready('cannot reach pawl')
     wait_until('a pause', lambda: bridge.metric('partition_paused'))
     node.start()
-    assert len(wait_letters()) == 7 and started(test)[-1] == 'late'
+    assert len(wait_letters()) == 8 and started(test)[-1] == 'late'
     bridge.wait_metric('ready', 1)
 
 
