@@ -50,7 +50,7 @@ def test_a_repetition_that_still_fails(test: Any) -> None:
     for name in ('unsafe', 'caught'):
         file = Path(test.path(f'workflows/{name}.json'))
         definition = json.loads(file.read_text())
-        del definition['document']['metadata']
+        definition['document']['metadata'] = {'pawl': {'defaults': 'standard'}}
         file.write_text(json.dumps(definition))
 
     script = worker('mkdir $PAWL_WORKFLOW_ID || exit 75')
