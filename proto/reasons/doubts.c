@@ -87,6 +87,13 @@ static bool fix_renames(const struct doubt *doubt)
     return true;
 }
 
+/* A doubt does not record the options of its step, so the advice states its own limit. */
+static bool advises_harmless(enum doubt_check check)
+{
+    return check == DOUBT_CAUGHT_UNKNOWN || check == DOUBT_DROPPED_WORK ||
+           check == DOUBT_UNREAD_ERROR;
+}
+
 static void remedy_append(const struct doubt *doubt, struct buffer *out)
 {
     /* Only the finished key was seen, so its expression is not the one that has lost the part. */
@@ -100,6 +107,8 @@ static void remedy_append(const struct doubt *doubt, struct buffer *out)
         text_append(out, ", or the data, or mark an optional value with ?");
     } else {
         text_append(out, doubt_rule(doubt->check)->remedy);
+        if (advises_harmless(doubt->check))
+            text_append(out, ", unless it has compensate, commit or atMostOnce");
         quote_append(out, ", as in ", doubt->fix);
     }
 }

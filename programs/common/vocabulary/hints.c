@@ -56,7 +56,9 @@ static const struct {
     {REASON_REPEATS_CHILD, NULL, repeat},
     {REASON_REPEATS_STEP, NULL, repeat},
     {REASON_REQUEST_BLOCKED, NULL, "pawl cluster unblock lifts the block"},
-    {REASON_REUSE_NOT_STATED, NULL, "pass another --id, or --on-reuse allow"},
+    {REASON_REUSE_NOT_STATED, NULL,
+     "this job has already run, and pawl wf show ID prints its outcome; only for new work, pass "
+     "another --id or --on-reuse allow, which run every step again"},
     {REASON_RUN_QUARANTINED, NULL, lift},
     {REASON_TASK_AMBIGUOUS, NULL, "select the task with --task"},
     {REASON_TASK_EXCLUDES_CALLER, NULL,

@@ -275,7 +275,8 @@ def case_names_and_runs(test):
 
     request = str(uuid4())
     first = ['wf', 'start', 'give', '--id', 'x', '--request', request, '-i', '{"n":1}']
-    test.pawl_ok(*first)
+    test.pawl_ok(*first, '--wait')
+    assert 'hint: this job has already run, and pawl wf show ID' in test.pawl(*first[:5]).err
     test.pawl_ok('wf', 'start', 'give', '--id', 'x', '--on-reuse', 'allow', '-i', '{"n":2}')
     test.check('who waits gets the end of the run that it started',
                test.pawl_ok(*first, '--wait').json == {'got': 1})

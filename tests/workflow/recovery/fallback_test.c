@@ -120,6 +120,7 @@ static void test_a_write_waits_until_the_effect_is_ruled_out(void **state)
         STOPS_FOR("caught-unknown");
         assert_string_equal(driver_why("w", "[.waits[].keys[]?]"),
                             text("[\"%s\"]", arena_string(&driven.lasting, key_of("/a/"))));
+        assert_incident("w", "declare it harmless, unless it has compensate");
         REJECTED("would stop again", CONTROL_RETRY);
 
         ACCEPTED(CONTROL_SETTLE, .key = key_of("/a/"), .effect = EFFECT_NONE);
