@@ -133,10 +133,16 @@ class Function[Input, Output](Definition[Input, Output]):
         timing = None
         if schedule := self._schedule:
             timing = given(cron=schedule.cron, every=_duration(schedule.every))
+            input = to_checked_json(schedule.input, self._input_type, "the schedule's input")
+            if not isinstance(input, dict | None):
+                raise TypeError(
+                    f"{self._source}: the input in the schedule of the function {self.name!r} must "
+                    f"be a dict or a record, not {type(schedule.input).__name__}; make the value a "
+                    "member of one"
+                )
             settings["schedule"] = given(
                 timeZone=schedule.time_zone, overlap=schedule.overlap,
-                catchUp=_duration(schedule.catch_up),
-                input=to_checked_json(schedule.input, self._input_type, "the schedule's input"),
+                catchUp=_duration(schedule.catch_up), input=input,
             )
 
         if limit := self._run_limit:
