@@ -9,29 +9,12 @@
 #include "programs/cli/definition/lint.h"
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/text_file.h"
-#include "programs/common/vocabulary/hints.h"
 #include "proto/base/limits.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/value.h"
 #include "workflow/definition/definition.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/shape/deploy/admission.h"
-
-/* Prints what only the cluster knows. Lint has shown or accepted the warnings with a position. */
-static void warnings_print(const char *path, struct bytes answer)
-{
-    struct node_elements warnings =
-        node_elements_of(value_map_part(answer, BYTES_LITERAL("warnings")));
-    for (struct bytes warning; node_element_next(&warnings, &warning);) {
-        const struct bytes text = value_map_string(warning, BYTES_LITERAL("text"));
-        int64_t line = 0;
-        if (value_integer(value_map_part(warning, BYTES_LITERAL("line")), &line) && line > 0)
-            continue;
-
-        fprintf(stderr, "%s: warning: %.*s\n", path, (int)text.size, (const char *)text.data);
-        hint_print(hint_for_warning(warning));
-    }
-}
 
 static void version_print(struct bytes answer)
 {
@@ -50,7 +33,7 @@ static void deployed_print(struct session *session, const char *path)
         answer_json_print(session->arguments, API_Deployment, answer);
         return;
     }
-    warnings_print(path, answer);
+    deployment_warnings_print(path, answer);
     printf("%s ", value_map_is_true(answer, BYTES_LITERAL("existing")) ? "unchanged" : "deployed");
     version_print(answer);
 }

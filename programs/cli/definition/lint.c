@@ -10,9 +10,11 @@
 #include "programs/cli/definition/lint_links.h"
 #include "programs/common/shell/print.h"
 #include "programs/common/shell/text_file.h"
+#include "programs/common/vocabulary/hints.h"
 #include "proto/base/limits.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/value.h"
+#include "workflow/definition/read/node.h"
 
 static const char *severity(const struct finding *finding)
 {
@@ -177,4 +179,19 @@ static enum exit_code files_lint(const struct arguments *arguments)
 enum exit_code lint_run(const struct arguments *arguments)
 {
     return files_run(arguments, FILES_DEFINITIONS, files_lint);
+}
+
+void deployment_warnings_print(const char *path, struct bytes answer)
+{
+    struct node_elements warnings =
+        node_elements_of(value_map_part(answer, BYTES_LITERAL("warnings")));
+    for (struct bytes warning; node_element_next(&warnings, &warning);) {
+        const struct bytes text = value_map_string(warning, BYTES_LITERAL("text"));
+        int64_t line = 0;
+        if (value_integer(value_map_part(warning, BYTES_LITERAL("line")), &line) && line > 0)
+            continue;
+
+        fprintf(stderr, "%s: warning: %.*s\n", path, (int)text.size, (const char *)text.data);
+        hint_print(hint_for_warning(warning));
+    }
 }

@@ -149,6 +149,19 @@ static bool is_generated(const void *project, struct bytes child)
                                        value_map_string(child, BYTES_LITERAL("version")));
 }
 
+static void deployment_print(const struct project *project, const struct watched_file *file,
+                             const char *version, struct bytes answer)
+{
+    const bool is_new = !value_map_is_true(answer, BYTES_LITERAL("existing"));
+    if (!is_new && file->state == WATCHED_AFFECTED)
+        return;
+
+    deployment_warnings_print(file->path, answer);
+    if (project->has_started)
+        fprintf(stderr, "%s %s/%s@%s\n", is_new ? "deployed" : "unchanged", file->namespace_name,
+                file->name, version);
+}
+
 static enum pawl_error version_deploy(const struct project *project,
                                       const struct watched_file *file, struct pawl *pawl,
                                       const char *version, struct pawl_diag *diag)
@@ -159,13 +172,10 @@ static enum pawl_error version_deploy(const struct project *project,
     enum pawl_error error = revision_write(source_of(file), &revision, &text, diag);
     if (error == PAWL_OK)
         error = pawl_deploy(pawl, (const char *)text.data, &answer, diag);
-    if (error == PAWL_OK && project->has_started) {
+    if (error == PAWL_OK) {
         size_t size;
         const void *data = pawl_answer_msgpack(answer, &size);
-        const bool is_new = !value_map_is_true(bytes_of(data, size), BYTES_LITERAL("existing"));
-        if (is_new || file->state != WATCHED_AFFECTED)
-            fprintf(stderr, "%s %s/%s@%s\n", is_new ? "deployed" : "unchanged",
-                    file->namespace_name, file->name, version);
+        deployment_print(project, file, version, bytes_of(data, size));
     }
     pawl_answer_free(answer);
     buffer_done(&text);
