@@ -1,4 +1,5 @@
-/* Which version a run of a function gets, and whether a signal with start may reuse its ID. */
+/* Which version and input a run of a function gets, and whether a signal with start may reuse its
+ * ID. */
 #include "tests/workflow/code/function.h"
 
 static enum pawl_error migrate(const char *id, const char *version)
@@ -53,6 +54,61 @@ static void a_migration_resolves_the_incident_of_the_first_turn(void **state)
 
     assert_int_equal(migrate("w", "2.0.0"), PAWL_OK);
     assert_completes_as("w", "2.0.0");
+}
+
+static enum pawl_error input_set(const char *id, const char *input)
+{
+    return driver_control(id, (struct msg_control){.act = CONTROL_SET, .input = json(input)});
+}
+
+static void assert_starts_with(const char *id, const char *input)
+{
+    assert_json(driver_show(id, "[.steps[] | select(.state == \"out\").input.inputs[].value]"),
+                text("[%s]", input));
+}
+
+static void set_corrects_the_input_before_the_first_turn(void **state)
+{
+    (void)state;
+    assert_int_equal(input_set("w", "{'n': 2}"), PAWL_E_CONFLICT); /* a worker has the old one */
+    fail_step("w", 0, (struct msg_fault){.status = 400});
+    assert_int_equal(input_set("w", "{'n': 2}"), PAWL_OK);
+    assert_int_equal(input_set("w", "{'value': 3}"), PAWL_OK);
+    control("w", CONTROL_RETRY);
+    assert_starts_with("w", "{'n':2,'value':3}");
+
+    /* A step without a turn makes the engine offer the start again, as it would record it. */
+    assert_string_equal(report(assigned("w", 0), (struct msg_report){}), "");
+    assert_starts_with("w", "{'n':2,'value':3}");
+
+    turn("w", START WORK(1, ""), "");
+    const struct msg_control fork = {.act = CONTROL_FORK,
+                                     .task = bytes_string(text("%u", assigned("w", 1).handout.step)),
+                                     .new_id = BYTES_INITIAL("copy")};
+    assert_int_equal(driver_control("w", fork), PAWL_OK);
+    assert_string_equal(running("copy"), "work");
+}
+
+static void set_corrects_the_input_of_a_run_that_waits_for_a_worker(void **state)
+{
+    (void)state;
+    driver_deploy(FUNCTION("2.0.0", ""));
+    driver_deploy(FUNCTION("3.0.0", ""));
+    assert_int_equal(migrate("w", "3.0.0"), PAWL_OK);
+    assert_int_equal(input_set("w", "7"), PAWL_OK);
+    assert_int_equal(migrate("w", "2.0.0"), PAWL_OK);
+    assert_starts_with("w", "7");
+}
+
+static void set_rejects_the_input_of_a_function_that_has_run(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, ""), "");
+    fail_step("w", 1, (struct msg_fault){.status = 400});
+    fail_step("w", 0, (struct msg_fault){.status = 400});
+
+    assert_int_equal(input_set("w", "{'n': 2}"), PAWL_E_CONFLICT);
+    assert_non_null(strstr(driven.decision.diag.text, "has already run with its input"));
 }
 
 static void a_paused_run_stays_paused(void **state)
@@ -133,6 +189,9 @@ int main(void)
         FUNCTION_TEST(a_continuation_returns_from_a_version_without_a_worker),
         FUNCTION_TEST(a_turn_of_the_previous_version_is_not_recorded),
         FUNCTION_TEST(a_migration_resolves_the_incident_of_the_first_turn),
+        FUNCTION_TEST(set_corrects_the_input_before_the_first_turn),
+        FUNCTION_TEST(set_corrects_the_input_of_a_run_that_waits_for_a_worker),
+        FUNCTION_TEST(set_rejects_the_input_of_a_function_that_has_run),
         FUNCTION_TEST(a_paused_run_stays_paused),
         FUNCTION_TEST(a_migrated_run_can_be_forked),
         FUNCTION_TEST(a_migration_needs_two_functions),

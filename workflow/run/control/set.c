@@ -4,6 +4,7 @@
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/read/blocks.h"
 #include "workflow/definition/read/node.h"
+#include "workflow/rows/code/code_row.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
@@ -353,6 +354,65 @@ static void variables_warn(struct decide *decide, struct run *run, const struct 
     }
 }
 
+/* ---- the input of a function ---- */
+
+/* The first token of a function runs no task of the user: its data is the offer of a turn step. */
+static bool is_of_turn(const struct run *run, const struct data *data)
+{
+    const struct token *token = data->token;
+    return run_code(&run->row) != NULL && data->undo_number == 0 && token->frame_count > 1 &&
+           token->frames[1].round == 0;
+}
+
+/* The offer of the first turn has a copy of the function's input, in its only element. */
+static enum pawl_error offer_correct(struct decide *decide, struct run *run, struct data *data,
+                                     struct bytes input)
+{
+    struct buffer *out = decide->scratch;
+    struct bytes offer, start, change;
+    TRY(data_get(decide, run, data, &offer));
+    struct node_elements inputs = node_elements_of(value_map_part(offer, BYTES_LITERAL("inputs")));
+    if (!node_element_next(&inputs, &start))
+        return PAWL_OK; /* the token is between two turn steps */
+
+    size_t begin = out->size;
+    pack_map(out, 1);
+    pack_text(out, "value");
+    pack_value(out, input);
+    TRY(wf_scratch_take(decide, begin, &change));
+    TRY(wf_lay_over(decide, start, change, &start));
+
+    begin = out->size;
+    pack_map(out, 1);
+    pack_text(out, "inputs");
+    pack_array(out, 1);
+    pack_value(out, start);
+    TRY(wf_scratch_take(decide, begin, &change));
+    TRY(data_spread(decide, run, data, offer, change));
+    TRY(wf_lay_over(decide, offer, change, &offer));
+    return data_put(decide, run, data, offer);
+}
+
+/* A turn is recorded before its operations run, so nothing has used the input before the first. */
+static enum pawl_error function_input_set(struct decide *decide, struct run *run, struct data *data,
+                                          struct bytes given, struct setting *setting)
+{
+    struct task_frame *function = &data->token->frames[1];
+    if (run_code(&run->row)->turn_count > 0) {
+        if (run->reliving != NULL) /* earlier releases accepted this, and it had no effect */
+            return PAWL_OK;
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(FOLLOWS_FUNCTION),
+                         "the function has already run with its input; nothing was changed; "
+                         "correct the code and retry, or cancel the run and start a new one");
+    }
+
+    TRY(wf_value_get(decide, run, function->input, &setting->before));
+    TRY(wf_lay_over(decide, setting->before, given, &setting->after));
+    if (data->number != &function->input)
+        TRY(offer_correct(decide, run, data, setting->after));
+    return wf_input_put(decide, run, function, setting->after);
+}
+
 /* ---- both ---- */
 
 static enum pawl_error input_set(struct decide *decide, struct run *run, struct token *first,
@@ -360,6 +420,9 @@ static enum pawl_error input_set(struct decide *decide, struct run *run, struct 
 {
     struct data data;
     TRY(data_choose(decide, run, first, &data));
+    if (is_of_turn(run, &data))
+        return function_input_set(decide, run, &data, given, setting);
+
     TRY(data_get(decide, run, &data, &setting->before));
     TRY(wf_lay_over(decide, setting->before, given, &setting->after));
     TRY(data_spread(decide, run, &data, setting->before, given));

@@ -116,6 +116,19 @@ def test_a_mistyped_input_fails_a_job_and_frees_its_slot(client, wait_until):
         box.start(job, "seven").result()  # The sandbox also replays the run.
 
 
+def test_set_corrects_a_mistyped_input(client, wait_until):
+    @pawl.function("job", "1.0.0")
+    async def job(ctx, pages: dict[str, int]):
+        return pages
+
+    with pawl.Worker(workflows=[job]):
+        handle = client.start("job", {"first": 1, "last": "7"})
+        wait_until(lambda: handle.show()["status"] == "paused")
+        handle.set(input={"last": 7})
+        handle.retry()
+        assert handle.result() == {"first": 1, "last": 7}
+
+
 def test_a_changed_input_type_pauses_an_open_job(client, wait_until):
     go = pawl.signal("go", int)
 
