@@ -83,7 +83,8 @@ static void set_corrects_the_input_before_the_first_turn(void **state)
 
     turn("w", START WORK(1, ""), "");
     const struct msg_control fork = {.act = CONTROL_FORK,
-                                     .task = bytes_string(text("%u", assigned("w", 1).handout.step)),
+                                     .task =
+                                         bytes_string(text("%u", assigned("w", 1).handout.step)),
                                      .new_id = BYTES_INITIAL("copy")};
     assert_int_equal(driver_control("w", fork), PAWL_OK);
     assert_string_equal(running("copy"), "work");
