@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "client/names/reuse.h"
+#include "client/reuse_names.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/event_argument.h"
 #include "programs/cli/workflow/wait.h"

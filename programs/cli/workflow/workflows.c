@@ -1,7 +1,7 @@
 /* pawl wf ... */
 #include <stdio.h>
 
-#include "client/names/reuse.h"
+#include "client/reuse_names.h"
 #include "programs/cli/archive/target.h"
 #include "programs/cli/code/turns.h"
 #include "programs/cli/repair/outcomes.h"

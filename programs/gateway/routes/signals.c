@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "client/names/reuse.h"
+#include "client/reuse_names.h"
 #include "programs/gateway/base/fields.h"
 #include "proto/value/counted.h"
 

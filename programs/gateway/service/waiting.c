@@ -1,7 +1,7 @@
 /* Starting a workflow and getting its result or its state, all with `Prefer: wait`. */
 #include <stdio.h>
 
-#include "client/names/reuse.h"
+#include "client/reuse_names.h"
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/base/members.h"
 #include "programs/gateway/http/request_id.h"

@@ -1,6 +1,6 @@
 /* The names of the reuse policies, as the HTTP API and the command line have them. */
-#ifndef PAWL_CLIENT_NAMES_REUSE_H
-#define PAWL_CLIENT_NAMES_REUSE_H
+#ifndef PAWL_CLIENT_REUSE_NAMES_H
+#define PAWL_CLIENT_REUSE_NAMES_H
 
 #include "client/pawl_client.h"
 #include "proto/base/bytes.h"
