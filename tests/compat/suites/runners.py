@@ -20,7 +20,7 @@ def _state_standard(released: Path) -> None:
     """Applies the step of CHANGELOG.md to the definitions that the tests write in one line."""
     def state(head: re.Match[str]) -> str:
         quote = head['quote']
-        member = '{0}metadata{0}: {{{0}pawl{0}: {{{0}defaults{0}: {0}standard{0}}}}}'.format(quote)
+        member = '"metadata": {"pawl": {"defaults": "standard"}}'.replace('"', quote)
         if head['braces'] == '{{':  # in an f-string
             member = member.replace('{', '{{').replace('}', '}}')
         return f'{head["braces"]}{member}, {quote}dsl{quote}:'
