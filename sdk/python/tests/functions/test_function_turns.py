@@ -444,7 +444,8 @@ async def takes_a_lock(ctx, _: asyncio.Lock):
     (lambda: declared(lambda ctx, _: 1), "async def"),
     (lambda: pawl.update("u", int, asyncio.Lock), "the reply to u has the type Lock"),
     (lambda: pawl.Schedule(), "either cron or every"),
-    (lambda: declared(takes_a_list, schedule=pawl.Schedule(every=1, input=["a"])).definition(),
+    (lambda: pawl.function("flow", "1.0.0", schedule=pawl.Schedule(every=1, input=["a"]))(
+        takes_a_list).definition(),
      "schedule of the function 'flow' must be a dict or a record, not list"),
     (lambda: pawl.step("s", retries=1, retry=pawl.Retry()), "keep one"),
     (lambda: pawl.Worker(workflows=[recorded]), "no pawl.function"),
