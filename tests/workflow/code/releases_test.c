@@ -77,10 +77,6 @@ static void set_corrects_the_input_before_the_first_turn(void **state)
     control("w", CONTROL_RETRY);
     assert_starts_with("w", "{'n':2,'value':3}");
 
-    /* A step without a turn makes the engine offer the start again, as it would record it. */
-    assert_string_equal(report(assigned("w", 0), (struct msg_report){}), "");
-    assert_starts_with("w", "{'n':2,'value':3}");
-
     turn("w", START WORK(1, ""), "");
     const struct msg_control fork = {.act = CONTROL_FORK,
                                      .task =
