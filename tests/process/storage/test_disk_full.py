@@ -34,7 +34,7 @@ def _start_until_refused(test, kept):
     text = os.urandom(50000).hex()  # compression halves it
     for i in range(len(kept), len(kept) + 4000):
         outcome = _start(test, f'run-{i}', text)
-        if 'PAWL_DISK_FULL' in outcome.err:
+        if '"DISK_FULL"' in outcome.err:
             return outcome
         if outcome.code == 0:
             kept.append(f'run-{i}')
@@ -64,7 +64,7 @@ def _run(test, directory):
     refused = _start_until_refused(test, kept)
     test.note(f'{len(kept)} starts were taken before the first refusal')
     test.check('a start is refused because the disk is full',
-               refused.code == 5 and 'PAWL_DISK_FULL' in refused.err, refused)
+               refused.code == 5 and '"DISK_FULL"' in refused.err, refused)
     test.check('every node lives', all(node.is_running() for node in cluster.nodes),
                [node.log()[-600:] for node in cluster.nodes])
     test.check('the status says so', any(node.status()['outOfSpace'] for node in cluster.nodes))
@@ -181,7 +181,7 @@ def _run_deletion(test, directory):
         while (outcome := start()).code == 0:
             node.flush()
         status = node.status()
-        return ('PAWL_DISK_FULL' in outcome.err and status['outOfSpace']
+        return ('"DISK_FULL"' in outcome.err and status['outOfSpace']
                 and status['cutIndex'] == status['lastIndex'])
     wait_until('the store to fill the disk', is_full, deadline_s=120)
     assert node.status()['daysUntilFull'] == 0
