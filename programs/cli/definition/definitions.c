@@ -33,7 +33,7 @@ static void deployed_print(struct session *session, const char *path)
         answer_json_print(session->arguments, API_Deployment, answer);
         return;
     }
-    deployment_warnings_print(path, answer);
+    deployment_warnings_print(path, answer, true);
     printf("%s ", value_map_is_true(answer, BYTES_LITERAL("existing")) ? "unchanged" : "deployed");
     version_print(answer);
 }

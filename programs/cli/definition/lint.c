@@ -181,7 +181,7 @@ enum exit_code lint_run(const struct arguments *arguments)
     return files_run(arguments, FILES_DEFINITIONS, files_lint);
 }
 
-void deployment_warnings_print(const char *path, struct bytes answer)
+void deployment_warnings_print(const char *path, struct bytes answer, bool expects_workers)
 {
     struct node_elements warnings =
         node_elements_of(value_map_part(answer, BYTES_LITERAL("warnings")));
@@ -189,6 +189,8 @@ void deployment_warnings_print(const char *path, struct bytes answer)
         const struct bytes text = value_map_string(warning, BYTES_LITERAL("text"));
         int64_t line = 0;
         if (value_integer(value_map_part(warning, BYTES_LITERAL("line")), &line) && line > 0)
+            continue;
+        if (!expects_workers && reason_is(reason_unpack(warning), REASON_UNSERVED_STEP_TYPE))
             continue;
 
         fprintf(stderr, "%s: warning: %.*s\n", path, (int)text.size, (const char *)text.data);

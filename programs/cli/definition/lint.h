@@ -20,7 +20,7 @@ void finding_print(const char *path, const struct finding *finding);
 /* Prints the errors and the warnings. */
 void findings_show(FILE *out, const char *path, const struct findings *findings);
 /* Prints what only the cluster knows. Lint has shown or accepted the warnings with a position. */
-void deployment_warnings_print(const char *path, struct bytes answer);
+void deployment_warnings_print(const char *path, struct bytes answer, bool expects_workers);
 /* For a strict deployment: returns PAWL_E_INVALID if a valid definition has a warning. */
 MUST_USE enum pawl_error findings_reject(const struct findings *findings, struct pawl_diag *diag);
 

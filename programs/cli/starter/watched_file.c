@@ -156,7 +156,8 @@ static void deployment_print(const struct project *project, const struct watched
     if (!is_new && file->state == WATCHED_AFFECTED)
         return;
 
-    deployment_warnings_print(file->path, answer);
+    /* The connector of `pawl dev` may still be starting. */
+    deployment_warnings_print(file->path, answer, false);
     if (project->has_started)
         fprintf(stderr, "%s %s/%s@%s\n", is_new ? "deployed" : "unchanged", file->namespace_name,
                 file->name, version);

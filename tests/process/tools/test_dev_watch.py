@@ -25,14 +25,13 @@ def answer(number):
 
 
 class Project:
-    def __init__(self, test, settings='', **files):
+    def __init__(self, test, **files):
         self.test, self.folder = test, pathlib.Path(test.path('my flows'))
         (self.folder / 'deep').mkdir(parents=True)
         (self.folder / 'pawl.schema.json').write_text('{}')
         for name, text in files.items():
             (self.folder / f'{name}.yaml').write_text(text)
-        test.write('pawl.yaml',
-                   settings + 'namespaces: { default: { definitions: [ my flows ] } }\n')
+        test.write('pawl.yaml', 'namespaces: { default: { definitions: [ my flows ] } }\n')
         self.start()
 
     def start(self):
@@ -91,18 +90,16 @@ def test_a_save_changes_new_runs_only(test):
 
 
 def test_the_warnings_of_the_cluster_are_printed(test):
-    held = 'node: { maxClusterVersion: 16 }\n'  # stores `standard` without the key, as 0.8.0 did
-    safe = definition('a', answer(1))
-    project = Project(test, held, a=safe.replace('defaults: safe', 'defaults: standard'))
-    unstated = safe.replace(', metadata: { pawl: { defaults: safe } }', '')
-    warning = 'a.yaml: warning: this version stays standard'
+    project = Project(test, a=definition('a', answer(1)),
+                      b=definition('a', answer(2), version='2.0.0'))
+    warning = 'a.yaml: warning: '
     assert warning not in project.dev.log()
-    assert warning in project.save('a', unstated, 'unchanged default/a@')
+    test.pawl_ok('def', 'withdraw', 'a@1.0.0')
     project.dev.terminate()
     assert project.dev.wait() == 0
 
     project.start()
-    assert project.dev.log().count(warning) == 1
+    assert project.dev.log().count(warning) == 1 and 'withdrawn' in project.dev.log()
 
 
 def test_a_pedantic_project_deploys_no_warning(test):
