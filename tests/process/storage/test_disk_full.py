@@ -181,7 +181,7 @@ def _run_deletion(test, directory):
         while (outcome := start()).code == 0:
             node.flush()
         status = node.status()
-        return ('"DISK_FULL"' in outcome.err and status['outOfSpace']
+        return ('PAWL_DISK_FULL' in outcome.err and status['outOfSpace']
                 and status['cutIndex'] == status['lastIndex'])
     wait_until('the store to fill the disk', is_full, deadline_s=120)
     assert node.status()['daysUntilFull'] == 0
