@@ -477,25 +477,6 @@ static enum pawl_error compensation_plan(struct repair_plan *plan)
 
 /* ---- a write after a caught failure ---- */
 
-/* A settlement reaches no run behind a deleted one, and none in another namespace. */
-static enum pawl_error descendant_reach(const struct adviser *adviser, struct id128 id,
-                                        bool *is_reachable_out)
-{
-    *is_reachable_out = false;
-    while (!id128_equal(id, adviser->run->id)) { /* each pass ascends one level */
-        struct run_row row;
-        const enum pawl_error error = find_run(&adviser->query->rows, id, &row);
-        if (error != PAWL_OK)
-            return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
-        if (row.parent.depth == 0 ||
-            !bytes_equal(row.namespace_name, adviser->run->row.namespace_name))
-            return PAWL_OK;
-        id = row.parent.run;
-    }
-    *is_reachable_out = true;
-    return PAWL_OK;
-}
-
 /* If the earlier step has happened, no repair is safe without knowing what the write does. */
 static enum pawl_error fallback_plan(struct repair_plan *plan)
 {
@@ -515,7 +496,8 @@ static enum pawl_error fallback_plan(struct repair_plan *plan)
 
     bool is_reachable = obstacle.is_own;
     if (!is_reachable)
-        TRY(descendant_reach(adviser, wf_key_run(obstacle.key), &is_reachable));
+        TRY(wf_settlement_reach(rows, adviser->run->id, &adviser->run->row,
+                                wf_key_run(obstacle.key), &is_reachable));
     if (obstacle.check != DOUBT_CAUGHT_UNKNOWN || !is_reachable)
         return PAWL_OK;
 

@@ -306,6 +306,53 @@ static void test_a_function_gives_up_a_step_at_a_deadline(void **state)
     STOPS_FOR("caught-unknown");
 }
 
+/* Leaves the third run stopped before `z`, for a failure that the first one has caught. */
+static void continuation_stop(void)
+{
+    turn("w", START STEP(1, "a"), "");
+    fail_as("/a/", EFFECT_UNKNOWN);
+    turn("w", ERROR(1) COMMAND("'continue', 'value': 2"), "");
+    turn("w", START COMMAND("'continue', 'value': 3"), "");
+    turn("w", START STEP(1, "z"), "");
+    STOPS_FOR("caught-unknown");
+    assert_false(was_sent("/z/"));
+    assert_string_equal(driver_why("w", "[.waits[].keys[]?]"),
+                        text("[\"%s\"]", arena_string(&driven.lasting, key_of("/a/"))));
+}
+
+static void test_a_continuation_waits_until_the_effect_is_ruled_out(void **state)
+{
+    (void)state;
+    continuation_stop();
+    ACCEPTED(CONTROL_SETTLE, .key = key_of("/a/"), .effect = EFFECT_NONE);
+    assert_true(was_sent("/z/"));
+}
+
+static void test_a_continuation_stays_stopped_if_the_step_has_happened(void **state)
+{
+    (void)state;
+    continuation_stop();
+    ACCEPTED(CONTROL_SETTLE, .key = key_of("/a/"), .effect = EFFECT_DONE);
+    STOPS_FOR("caught-effect");
+    assert_false(was_sent("/z/"));
+}
+
+static void test_a_continuation_inherits_no_settled_failure(void **state)
+{
+    (void)state;
+    turn("w", START STEP(1, "a"), "");
+    fail_as("/a/", EFFECT_UNKNOWN);
+    turn("w",
+         text(ERROR(1) COMMAND("'sleep', 'id': 2, 'until': %llu"),
+              (unsigned long long)driven.now_us / 1000 + 1000),
+         "");
+    ACCEPTED(CONTROL_SETTLE, .key = key_of("/a/"), .effect = EFFECT_NONE);
+    events_play(".");
+    turn("w", RESULT(2) COMMAND("'continue', 'value': 2"), "");
+    turn("w", START STEP(1, "z"), "");
+    assert_true(was_sent("/z/"));
+}
+
 static void test_the_clean_up_of_a_function_runs(void **state)
 {
     (void)state;
@@ -333,6 +380,9 @@ int main(void)
         FUNCTION_TEST(test_a_function_stops_only_what_it_requests_after_the_error),
         FUNCTION_TEST(test_a_function_catches_the_work_of_a_child),
         FUNCTION_TEST(test_a_function_gives_up_a_step_at_a_deadline),
+        FUNCTION_TEST(test_a_continuation_waits_until_the_effect_is_ruled_out),
+        FUNCTION_TEST(test_a_continuation_stays_stopped_if_the_step_has_happened),
+        FUNCTION_TEST(test_a_continuation_inherits_no_settled_failure),
         FUNCTION_TEST(test_the_clean_up_of_a_function_runs),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

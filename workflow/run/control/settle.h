@@ -50,7 +50,7 @@ MUST_USE enum pawl_error wf_settle_is_note(struct decide *decide, const struct r
 
 /* ---- settle_select.c ---- */
 
-/* A run lists the steps of its descendants. Replaces `run` with the one that has the key. */
+/* Replaces `run` with the descendant or earlier run that has the key. */
 MUST_USE enum pawl_error wf_settle_owner_find(struct decide *decide, struct run *run);
 /* Finds what the command selects (struct settlement), which may be nothing. */
 MUST_USE enum pawl_error wf_settle_select(struct decide *decide, struct run *run,

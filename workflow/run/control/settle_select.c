@@ -14,6 +14,7 @@
 #include "workflow/run/execute/cancel_question.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/evidence.h"
+#include "workflow/run/repetition/caught.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"
 #include "workflow/run/storage/unknown.h"
@@ -123,22 +124,13 @@ enum pawl_error wf_settle_doubt_find(struct decide *decide, struct run *run, str
 enum pawl_error wf_settle_owner_find(struct decide *decide, struct run *run)
 {
     const struct id128 owner = wf_key_run(decide->command->control.key);
+    bool is_reachable;
     if (id128_equal(owner, run->id))
         return PAWL_OK;
 
-    struct id128 ancestor = owner;
-    for (int depth = 0; depth <= CHILD_DEPTH_MAX && !id128_is_none(ancestor); depth++) {
-        struct run_row row;
-        const enum pawl_error error = find_run(&decide->changes, ancestor, &row);
-        if (error != PAWL_OK)
-            return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
-        if (!bytes_equal(row.namespace_name, run->row.namespace_name))
-            break;
-        ancestor = row.parent.run;
-        if (id128_equal(ancestor, run->id))
-            return wf_run_load(decide, owner, run);
-    }
-    return PAWL_OK; /* the selection finds nothing, and says so */
+    /* Otherwise the selection finds nothing, and says so. */
+    TRY(wf_settlement_reach(&decide->changes, run->id, &run->row, owner, &is_reachable));
+    return is_reachable ? wf_run_load(decide, owner, run) : PAWL_OK;
 }
 
 /* ---- what the command names ---- */

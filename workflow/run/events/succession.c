@@ -115,6 +115,7 @@ enum pawl_error wf_continuation_plan(struct decide *decide, struct run *run)
     struct succession *succession = decide->successions;
     *continued = run->row;
     succession->continued = continued;
+    succession->continued_id = run->id;
     succession->first = id128_is_none(code->first) ? run->id : code->first;
     if (code->state != 0)
         TRY(wf_value_get(decide, run, code->state, &succession->state));

@@ -21,7 +21,8 @@ struct succession {
     size_t count;
     struct id128 run;                /* its ID; none: it is drawn later */
     const struct run_row *continued; /* NULL: it is no continuation */
-    struct id128 first;              /* these two are as in struct code_row */
+    struct id128 continued_id;
+    struct id128 first; /* these two are as in struct code_row */
     struct bytes state;
     struct run_slot slot; /* of the earlier run, before it ended */
 };

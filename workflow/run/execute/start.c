@@ -24,6 +24,7 @@
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/look.h"
+#include "workflow/run/repetition/caught.h"
 #include "workflow/run/slots/slots.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/throttle/id_queue.h"
@@ -518,6 +519,8 @@ static enum pawl_error continuation_inherit(struct decide *decide,
     code->worker = run_code(continued)->worker;
     code->oversized_state = run_code(continued)->oversized_state;
     wf_run_resume_work(decide, run);
+    if (continued->caught_count > 0)
+        TRY(wf_caught_inherit(decide, run, succession->continued_id));
     return succession->state.size > 0 ? wf_value_add(decide, run, succession->state, &code->state)
                                       : PAWL_OK;
 }

@@ -7,6 +7,7 @@
 #include "proto/value/code_step.h"
 #include "workflow/definition/clauses/kind.h"
 #include "workflow/definition/clauses/request_form.h"
+#include "workflow/rows/code/code_row.h"
 #include "workflow/rows/derived/note.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/state/outcome.h"
@@ -241,6 +242,27 @@ enum pawl_error wf_caught_view(struct decide *decide, struct run *run, struct ca
 
 /* ---- where the work is ---- */
 
+enum pawl_error wf_settlement_reach(const struct changes *rows, struct id128 run,
+                                    const struct run_row *header, struct id128 owner,
+                                    bool *is_reachable_out)
+{
+    *is_reachable_out = id128_equal(owner, run);
+    while (!*is_reachable_out && !id128_is_none(owner)) { /* each pass ascends one level */
+        struct run_row row;
+        const enum pawl_error error = find_run(rows, owner, &row);
+        if (error != PAWL_OK)
+            return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+        if (!bytes_equal(row.namespace_name, header->namespace_name))
+            return PAWL_OK;
+
+        const bool is_earlier =
+            run_has_continued(&row) && bytes_equal(row.workflow_id, header->workflow_id);
+        owner = row.parent.run;
+        *is_reachable_out = is_earlier || id128_equal(owner, run);
+    }
+    return PAWL_OK;
+}
+
 static bool is_within(struct bytes pointer, const struct task *task)
 {
     const struct bytes scope = task->pointer;
@@ -450,6 +472,29 @@ enum pawl_error wf_caught_child_note(struct decide *decide, struct run *run,
     return family_collect(&family, id, &child);
 }
 
+enum pawl_error wf_caught_inherit(struct decide *decide, struct run *run, struct id128 earlier)
+{
+    struct run_row header;
+    struct caught_view view;
+    TRY(find_header(&decide->changes, earlier, &header));
+    TRY(wf_caught_view_read(&decide->changes, earlier, &header, NULL, &view));
+
+    const struct caught_step *records = view.records.elements;
+    for (size_t i = 0; i < view.records.count; i++) {
+        const struct caught_step *record = &records[i];
+        enum caught_state state;
+        TRY(state_find(&view, record, &state));
+        if (!record->is_caught || state < CAUGHT_IN_DOUBT)
+            continue;
+
+        /* Without `operation_last`, no operation of the new run is independent of the failure. */
+        const struct caught_step inherited = {
+            .key = record->key, .task = record->task, .type = record->type, .is_caught = true};
+        TRY(record_add(decide, run, inherited));
+    }
+    return PAWL_OK;
+}
+
 static struct caught_step record_of(const struct unknown_step *entry)
 {
     return (struct caught_step){
@@ -591,7 +636,8 @@ bool wf_deadline_has_won(const struct run *run, const struct token *token)
 
 enum pawl_error wf_caught_confirm(struct decide *decide, struct run *run, struct bytes key)
 {
-    const bool may_be_caught = run->tokens != NULL || run->row.parent.depth > 0;
+    const bool may_be_caught =
+        run->tokens != NULL || run->row.parent.depth > 0 || run_has_continued(&run->row);
     struct unknown_step *entry;
     if (!may_be_caught || !keeps_records(decide, run))
         return PAWL_OK;

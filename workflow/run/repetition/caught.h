@@ -4,7 +4,7 @@
  * 1. A `catch`, a loop's `tolerate` and a function catch all such work inside the task or the
  *    operation that has failed, including that of its children. So does a deadline that wins a race
  *    or makes a function cancel an operation. A retry, a cancel and a withdrawal catch nothing.
- * 2. A child that completes passes on what it has caught.
+ * 2. A child that completes passes on what it has caught, and so does a run that continues.
  * 3. A record only points to the work. The list of unknown outcomes of the run that owns the work
  *    says whether it is still in doubt. An operator's `done` removes it from that list, so that
  *    run's record keeps the statement.
@@ -20,7 +20,8 @@
 struct caught_step {
     struct bytes key;        /* of the work, which may be that of a descendant */
     struct bytes covered_by; /* as in struct unknown_step; only with `has_happened` */
-    struct bytes own_key;    /* of the run's own step, which is the work or has started its child */
+    struct bytes own_key;    /* of the run's own step, which is the work or has started its child;
+                              * empty for the work of an earlier run */
     struct bytes task, type; /* of that step */
     uint32_t operation_last; /* that a function had requested before it learned of the failure */
     bool is_caught;          /* or else a later `catch` or a parent may still catch it */
@@ -54,7 +55,7 @@ struct caught_obstacle {
     enum doubt_check check; /* DOUBT_NONE: there is none */
     struct bytes subject;   /* names the step without its data */
     struct bytes key;
-    bool is_own; /* or else it is the work of a descendant */
+    bool is_own; /* or else it is the work of a descendant, or of an earlier run */
 };
 
 /* ---- recording ---- */
@@ -62,6 +63,9 @@ struct caught_obstacle {
 /* Records the work of a child that the step has stopped awaiting. Ignores any other step. */
 MUST_USE enum pawl_error wf_caught_child_note(struct decide *decide, struct run *run,
                                               const struct step_row *step);
+/* Gives a continuation what the run `earlier` has caught, as far as that may have had an effect. */
+MUST_USE enum pawl_error wf_caught_inherit(struct decide *decide, struct run *run,
+                                           struct id128 earlier);
 /* Catches the work inside the token's innermost task, or inside its item or operation. */
 MUST_USE enum pawl_error wf_caught_inside(struct decide *decide, struct run *run,
                                           const struct token *token);
@@ -97,6 +101,12 @@ MUST_USE enum pawl_error wf_caught_view_read(const struct changes *rows, struct 
                                              const struct run_row *row,
                                              const struct definition *definition,
                                              struct caught_view *view_out);
+/* Finds whether a settlement that names `run` applies to the work of `owner`: the run itself, an
+ * earlier run that it continues, or a descendant of either. It reaches no run behind a deleted one,
+ * and none in another namespace. */
+MUST_USE enum pawl_error wf_settlement_reach(const struct changes *rows, struct id128 run,
+                                             const struct run_row *header, struct id128 owner,
+                                             bool *is_reachable_out);
 /* Finds the oldest failure that keeps a write at this place from starting. */
 MUST_USE enum pawl_error wf_caught_obstacle_find(const struct caught_view *view,
                                                  struct caught_place place,

@@ -6,6 +6,7 @@
 #include "proto/messages/peer_messages.h"
 #include "proto/value/code_step.h"
 #include "workflow/definition/definition.h"
+#include "workflow/rows/code/code_row.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/rows/derived/note.h"
 #include "workflow/rows/find.h"
@@ -425,14 +426,30 @@ enum pawl_error wf_unknowns_transfer(struct decide *decide, struct id128 child, 
     return count_send(decide, child, row, heir, (struct counts){0}, counts_of(row));
 }
 
-enum pawl_error wf_unknowns_review(struct decide *decide, struct run *run)
+static enum pawl_error review_send(struct decide *decide, struct run *run, struct id128 stopped)
 {
     const struct timer_row timer = {.kind = TIMER_ERRAND,
                                     .errand = {.kind = ERRAND_ANSWER,
-                                               .parent.run = run->id,
+                                               .parent.run = stopped,
                                                .namespace_name = run->row.namespace_name}};
     return wf_timer_row_put(decide, decide->context->now_us, run->id, ++run->row.timer_last,
                             &timer);
+}
+
+enum pawl_error wf_unknowns_review(struct decide *decide, struct run *run)
+{
+    return review_send(decide, run, run->id);
+}
+
+/* The workflow's newest run may have stopped for a failure that this run has caught. */
+static enum pawl_error continuation_review(struct decide *decide, struct run *run)
+{
+    struct id128 newest;
+    const enum pawl_error error =
+        find_workflow(&decide->changes, run->row.namespace_name, run->row.workflow_id, &newest);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    return id128_equal(newest, run->id) ? PAWL_OK : review_send(decide, run, newest);
 }
 
 enum pawl_error wf_unknowns_store(struct decide *decide, struct run *run)
@@ -453,6 +470,8 @@ enum pawl_error wf_unknowns_store(struct decide *decide, struct run *run)
         TRY(count_send(decide, run->id, &run->row, run->row.parent.run, list->stored, counts));
     if (list->is_changed && run->row.caught_count > 0 && run->row.status == RUN_PAUSED)
         TRY(wf_unknowns_review(decide, run));
+    if (list->is_changed && run->row.caught_count > 0 && run_has_continued(&run->row))
+        TRY(continuation_review(decide, run));
     list->stored = counts;
     list->is_changed = false;
     return PAWL_OK;
