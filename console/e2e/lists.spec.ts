@@ -110,7 +110,7 @@ test('runs are found on the diagram, selected, terminated and audited', async ({
     .first()
     .innerText();
   await post(`workflows/${gone}/terminate`, { reason: 'a duplicate' });
-  await post('workflows', { definition: 'parcel', workflowId: gone, input: {} });
+  await post('workflows', { definition: 'parcel', workflowId: gone, input: {}, onReuse: 'allow' });
   await button(page, 'Search').click();
   await expect(page.getByLabel(`Select ${gone}`, { exact: true })).toBeChecked();
   await button(page, 'Bulk action on 50').click();

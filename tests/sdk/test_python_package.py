@@ -89,6 +89,8 @@ def test_the_guide(test):
     worker, client, payments, async_client, service, payment_tests = blocks('python')
 
     for directory in directories:
+        if directory != directories[0]:  # The guide's ID can be used only once.
+            test.pawl_ok('wf', 'delete', 'first')
         settings = access | {'PYTHONPATH': directory}
         serving = test.spawn('worker', [sys.executable, '-c', worker], test.environment | settings)
         assert run(test, sys.executable, '-c', client, **settings) == "{'said': 'hello Ada'}\n"
