@@ -134,6 +134,12 @@ CHANGES: tuple[Change, ...] = (
         'a schema that is added later drops the signal that has stopped a run':
             'passed, 1 unsettled',
         'FunctionTest::malformedDataIsSkipped': 'passed, 2 unsettled',
+        'test_function_sizes::'
+        'test_malformed_events_do_not_extend_a_deadline': 'passed, 1 unsettled',
+    }),
+    Change('A definition without `defaults` failed at an error that an operator could repair.', {
+        'CoreTest::handlesKeepTheirTypes': 'failed',
+        'CoreTest::stepsAndCallsHaveSpans': 'failed',
     }),
     Change('A start without a reuse policy ran a finished ID again.', {
         'TestBaggageReachesFunctionsChildrenAndSteps': 'failed',
