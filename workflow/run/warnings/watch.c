@@ -51,12 +51,25 @@ static bool was_raised(const struct journal_record *record, uint64_t id)
     return false;
 }
 
+/* A doubt parks a frozen token without an incident, which comes only after the drain. */
+static bool has_stopped_original(const struct reliving *past, const struct token *token,
+                                 uint64_t id)
+{
+    const struct journal_record *end =
+        branch_is_in_drain(&token->row) ? past->records_end : past->record + 1;
+
+    for (const struct journal_record *record = past->record; record < end; record++)
+        if (was_raised(record, id))
+            return true;
+    return false;
+}
+
 static enum pawl_error judge(struct decide *decide, const struct run *run,
                              const struct token *token, const struct doubt *doubt)
 {
     bool passes = wf_token_has_accepted(token, doubt->id);
     if (!passes && run->reliving != NULL)
-        passes = !was_raised(run->reliving->record, doubt->id);
+        passes = !has_stopped_original(run->reliving, token, doubt->id);
     else if (!passes)
         TRY(wf_version_has_accepted(decide, run, doubt->id, &passes));
     if (passes)
