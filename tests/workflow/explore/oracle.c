@@ -342,11 +342,21 @@ static bool is_completed_as_written(const struct books *books)
     return books->runs[0].status == RUN_COMPLETED && !books->is_steered;
 }
 
+/* A completed child commits its parent, even if an operator has skipped its committing step. */
+static bool is_protected_by_skip(const struct books *books, const struct work *later,
+                                 const struct work *work)
+{
+    const unsigned skipped = MAY_REMAIN | HAS_RESULT;
+    return strchr(later->protects, work->name[0]) != NULL &&
+           (later->excuses & skipped) == skipped &&
+           books->runs[later->forward.run].status == RUN_COMPLETED;
+}
+
 static bool is_unwanted(const struct state *state, const struct work *work)
 {
     const struct books *books = &state->books;
     FOR_EACH_WORK (later, books)
-        if (protects(later, work))
+        if (protects(later, work) || is_protected_by_skip(books, later, work))
             return false;
 
     /* The work that another branch has completed before the point of no return is final too. */
