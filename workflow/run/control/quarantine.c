@@ -11,6 +11,7 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/repair/parked.h"
+#include "workflow/run/state/outcome.h"
 
 enum { CLOCK_LAG_US = 1000 * 1000 }; /* of a new leader, behind the one that crashed */
 
@@ -34,11 +35,6 @@ static enum pawl_error step_journal(struct decide *decide, struct run *run,
 
 /* ---- entering quarantine ---- */
 
-static bool is_sent_once(const struct step_row *step)
-{
-    return step->is_at_most_once || step->write == WRITE_SENT;
-}
-
 /* The loss of an at-most-once step raises an error in the workflow, so it waits for the lift. */
 static enum pawl_error step_hold(struct decide *decide, struct run *run, struct token *token)
 {
@@ -46,7 +42,7 @@ static enum pawl_error step_hold(struct decide *decide, struct run *run, struct 
     if (step.is_child || (step_state_of(&step) != STEP_READY && step_state_of(&step) != STEP_OUT))
         return PAWL_OK;
     TRY(wf_step_withdraw(decide, run, token, &step));
-    if (step_state_of(&step) == STEP_OUT && !is_sent_once(&step)) {
+    if (step_state_of(&step) == STEP_OUT && !wf_step_is_sent_once(&step)) {
         TRY(step_journal(decide, run, token, EV_LEASE_LOST));
         step.losses++;
         step.attempt++;
@@ -167,11 +163,9 @@ static enum pawl_error quarantine_end(struct decide *decide, struct run *run)
 /* Returns a token whose at-most-once step was revoked from its worker, or NULL. */
 static struct token *revoked_find(const struct run *run)
 {
-    for (struct token *token = run->tokens; token != NULL; token = token->next) {
-        const struct step_row *step = &token->row.awaited;
-        if (step_state_of(step) == STEP_HELD && is_sent_once(step) && step_was_out(step))
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        if (wf_step_awaits_loss(&token->row.awaited))
             return token;
-    }
     return NULL;
 }
 

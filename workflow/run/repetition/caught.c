@@ -158,10 +158,11 @@ static bool entry_may_have_effect(const struct unknown_step *entry)
 static bool is_running_write(const struct run_row *header, const struct step_row *step)
 {
     const bool is_subscription = step_state_of(step) == STEP_OUT && step->assigned_s == 0;
+    const bool is_in_doubt = wf_step_outcome(step) >= OUTCOME_UNKNOWN ||
+                             (header->is_quarantined && wf_step_awaits_loss(step));
     return run_status_is_open(header->status) && wf_step_has_outcome(step) &&
            !step_is_turn(header, step) && !is_subscription && !step->has_compensation &&
-           step->nature == NATURE_WRITE && step_state_of(step) != STEP_SHELVED &&
-           wf_step_outcome(step) >= OUTCOME_UNKNOWN;
+           step->nature == NATURE_WRITE && step_state_of(step) != STEP_SHELVED && is_in_doubt;
 }
 
 static enum caught_state listed_state(const struct caught_view *owner, struct bytes key)

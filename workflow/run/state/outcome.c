@@ -56,6 +56,16 @@ enum work_outcome wf_step_outcome(const struct step_row *step)
     return (enum work_outcome)step->outcome;
 }
 
+bool wf_step_is_sent_once(const struct step_row *step)
+{
+    return step->is_at_most_once || step->write == WRITE_SENT;
+}
+
+bool wf_step_awaits_loss(const struct step_row *step)
+{
+    return step_state_of(step) == STEP_HELD && wf_step_is_sent_once(step) && step_was_out(step);
+}
+
 bool wf_outcome_is_unrepeatable(const struct step_row *step)
 {
     const enum repetition repetition = wf_outcome_rule(step->outcome)->repetition;

@@ -46,6 +46,11 @@ bool wf_step_has_outcome(const struct step_row *step);
 bool wf_attempt_is_unseen(const struct decide *decide, const struct step_row *step);
 /* Returns the outcome that the step would have if it were revoked now. */
 enum work_outcome wf_step_outcome(const struct step_row *step);
+/* Returns whether the step must not be sent again by itself once its worker is lost. */
+bool wf_step_is_sent_once(const struct step_row *step);
+/* For a quarantined run: whether the quarantine has revoked such a step from its worker. Only the
+ * lift records that loss. */
+bool wf_step_awaits_loss(const struct step_row *step);
 /* Returns whether the recorded outcome makes the step unrepeatable. */
 bool wf_outcome_is_unrepeatable(const struct step_row *step);
 /* The same for a token's step, which a worker may still hold. */
