@@ -316,6 +316,14 @@ static void excuses_grant(struct state *state, const struct action *action)
     for (uint8_t i = 0; i < books->work_count && accepts; i++)
         books->works[i].is_passed |= !books->works[i].forward.is_acknowledged;
 
+    /* The parent may have caught the child's failure already, and has caught none of the new
+     * attempt. `why` advises that retry only until then. */
+    const struct known_run *target = &books->runs[action->run];
+    const bool reopens_child = control->act == CONTROL_RETRY && action->kind != ACTION_REPAIR &&
+                               target->status == RUN_FAULTED && target->parent != NO_RUN;
+    for (uint8_t i = 0; i < books->work_count && reopens_child; i++)
+        books->works[i].is_passed |= books->works[i].forward.run == action->run;
+
     /* `why` advises no such continuation, and its answer has a warning. */
     const bool continues = can_answer || control->act == CONTROL_MOVE || control->output.size > 0;
     if (continues && action->kind != ACTION_REPAIR && action->kind != ACTION_CHOICE &&
