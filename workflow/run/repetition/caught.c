@@ -321,13 +321,14 @@ enum pawl_error wf_caught_obstacle_find(const struct caught_view *view, struct c
     const struct caught_step *records = view->records.elements;
     *obstacle_out = (struct caught_obstacle){.check = DOUBT_NONE};
 
-    for (size_t i = 0; i < view->records.count && obstacle_out->check == DOUBT_NONE; i++) {
+    for (size_t i = 0; i < view->records.count && obstacle_out->check != DOUBT_CAUGHT_UNKNOWN;
+         i++) {
         const struct caught_step *record = &records[i];
         enum caught_state state;
         if (!record->is_caught || is_independent(view->definition, place, record))
             continue;
         TRY(state_find(view, record, &state));
-        if (state < CAUGHT_IN_DOUBT)
+        if (state < CAUGHT_IN_DOUBT || (state == CAUGHT_DONE && obstacle_out->check != DOUBT_NONE))
             continue;
 
         /* The operations of a function share one task, and their names can be data. */

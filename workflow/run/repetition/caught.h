@@ -107,7 +107,8 @@ MUST_USE enum pawl_error wf_caught_view_read(const struct changes *rows, struct 
 MUST_USE enum pawl_error wf_settlement_reach(const struct changes *rows, struct id128 run,
                                              const struct run_row *header, struct id128 owner,
                                              bool *is_reachable_out);
-/* Finds the oldest failure that keeps a write at this place from starting. */
+/* Finds the oldest failure that keeps a write at this place from starting. Those in doubt come
+ * first, so that an operator knows all outcomes before deciding about the write. */
 MUST_USE enum pawl_error wf_caught_obstacle_find(const struct caught_view *view,
                                                  struct caught_place place,
                                                  struct caught_obstacle *obstacle_out);
