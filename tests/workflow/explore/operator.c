@@ -295,6 +295,23 @@ static bool is_orphan(const struct books *books, uint8_t run)
            (known->status == RUN_COMPLETED && known->parent == NO_RUN) || is_orphan(books, parent);
 }
 
+/* Marks the work in doubt that no longer has to stop a later write. */
+static void doubts_pass(struct books *books, const struct action *action)
+{
+    const struct msg_control *control = &action->control;
+    const bool accepts = control->act == CONTROL_RETRY && control->accepts_doubt;
+    for (uint8_t i = 0; i < books->work_count && accepts; i++)
+        books->works[i].is_passed |= !books->works[i].forward.is_acknowledged;
+
+    /* The parent may have caught the child's failure already, and has caught none of the new
+     * attempt. `why` advises that retry only until then. */
+    const struct known_run *target = &books->runs[action->run];
+    const bool reopens_child = control->act == CONTROL_RETRY && action->kind != ACTION_REPAIR &&
+                               target->status == RUN_FAULTED && target->parent != NO_RUN;
+    for (uint8_t i = 0; i < books->work_count && reopens_child; i++)
+        books->works[i].is_passed |= books->works[i].forward.run == action->run;
+}
+
 static void excuses_grant(struct state *state, const struct action *action)
 {
     struct books *books = &state->books;
@@ -312,17 +329,7 @@ static void excuses_grant(struct state *state, const struct action *action)
     if (answers && control->act == CONTROL_SKIP)
         excuses |= MAY_REPEAT;
 
-    const bool accepts = control->act == CONTROL_RETRY && control->accepts_doubt;
-    for (uint8_t i = 0; i < books->work_count && accepts; i++)
-        books->works[i].is_passed |= !books->works[i].forward.is_acknowledged;
-
-    /* The parent may have caught the child's failure already, and has caught none of the new
-     * attempt. `why` advises that retry only until then. */
-    const struct known_run *target = &books->runs[action->run];
-    const bool reopens_child = control->act == CONTROL_RETRY && action->kind != ACTION_REPAIR &&
-                               target->status == RUN_FAULTED && target->parent != NO_RUN;
-    for (uint8_t i = 0; i < books->work_count && reopens_child; i++)
-        books->works[i].is_passed |= books->works[i].forward.run == action->run;
+    doubts_pass(books, action);
 
     /* `why` advises no such continuation, and its answer has a warning. */
     const bool continues = can_answer || control->act == CONTROL_MOVE || control->output.size > 0;
