@@ -29,7 +29,7 @@ from stranger import STATUS, Gone, Stranger
 SUPPORT = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(SUPPORT)))
 ORDER = os.path.join(ROOT, 'examples', 'order')
-DEADLINE_S = 60
+DEADLINE_S = 180  # ends only a wait that is stuck; a loaded machine needs a minute for a venv
 STALL_S = 3  # the longest that a busy machine is assumed to delay a process
 SHIPPED = {'election_timeout': None}  # timing for cases that hold whenever the leader changes
 PR_SET_PDEATHSIG = 1
