@@ -537,9 +537,13 @@ void goodbye_send(struct client_core *core)
         return;
     }
     struct link *link = link_find(core, core->attachment.connection);
-    if (core->attachment.state == ATTACHMENT_HELD && link != NULL &&
-        !outbox_send(&core->outbox, link->connection, FRAME_GOODBYE, &schema_goodbye, &message))
-        link_close(core, link, "out of memory");
+    if (core->attachment.state == ATTACHMENT_HELD && link != NULL) {
+        /* A goodbye has no answer. But a connection serves one session, so the node closes this
+         * one at the next attach, which it reads after the goodbye. */
+        core->goodbye_connection = link->connection;
+        if (!outbox_send(&core->outbox, link->connection, FRAME_GOODBYE, &schema_goodbye, &message))
+            link_close(core, link, "out of memory");
+    }
     session_renew(core);
     attachment_retry(core); /* what is still asked begins a new session */
 }

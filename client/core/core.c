@@ -215,7 +215,7 @@ bool client_is_attached(const struct client_core *core)
 
 bool client_is_leaving(const struct client_core *core)
 {
-    return core->offer.is_goodbye_due;
+    return core->offer.is_goodbye_due || core->goodbye_connection != 0;
 }
 
 uint64_t client_lease_until(const struct client_core *core)

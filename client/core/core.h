@@ -128,7 +128,8 @@ MUST_USE enum pawl_error client_step(struct client_core *core, const struct clie
                                      struct client_outputs *outputs_out);
 /* When the next CLIENT_IN_TICK is due. */
 uint64_t client_deadline(const struct client_core *core);
-/* A goodbye waits until the session is attached. */
+/* A goodbye waits until the session is attached, or the node may not have read it yet. A program
+ * that exits with unread input resets its connection, and the node then reads nothing more. */
 bool client_is_leaving(const struct client_core *core);
 /* No step that was handed out begins from then on, on the clock of now_ms, unless the lease is
  * renewed; 0: the session is not attached. */

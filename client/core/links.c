@@ -120,6 +120,8 @@ void link_lost(struct client_core *core, struct link *link, struct bytes trouble
     if (was_to_leader && link->state == LINK_READY)
         core->leader_sought_ms = core->now_ms;
     link->state = LINK_NONE;
+    if (link->connection == core->goodbye_connection)
+        core->goodbye_connection = 0;
     if (was_to_leader && has_way_round(core))
         core->addresses.at[link->address].dial_at_ms = core->now_ms + WAY_BACK_MS;
     leader_doubt(core);

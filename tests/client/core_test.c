@@ -555,9 +555,11 @@ static void test_goodbye_says_what_may_have_begun(void **state)
     expect(&rig, "leader 1 term 6\n1> attach 3 term 6 credit 0 held 10.1\n");
     hear_attached(&rig, 1, 6, 3, PAWL_OK);
     expect(&rig, "1> goodbye begun 10.1\n");
-    assert_false(client_is_leaving(rig.core));
     tick_due(&rig, 50);
     expect(&rig, "1> attach 4 term 6 credit 0 in a new session\n");
+    assert_true(client_is_leaving(rig.core)); /* an exit now could discard the goodbye */
+    rig_step(&rig, (struct client_input){.kind = CLIENT_IN_CLOSED, .connection = 1});
+    assert_false(client_is_leaving(rig.core));
     rig_close(&rig);
 }
 

@@ -414,7 +414,7 @@ static void take_attach(struct fake_node *node, uint64_t connection, struct byte
     }
 }
 
-static void take_goodbye(struct fake_node *node, struct bytes body)
+static void take_goodbye(struct fake_node *node, uint64_t connection, struct bytes body)
 {
     struct msg_goodbye goodbye;
     enum pawl_error error = codec_decode(&schema_goodbye, body, &node->arena, &goodbye, NULL);
@@ -423,6 +423,7 @@ static void take_goodbye(struct fake_node *node, struct bytes body)
     uint64_t number = (uint64_t)(session - node->sessions) + 1;
     session->credit = session->used = 0;
     node->goodbyes++;
+    wire_close(node->wire, connection); /* a real node does so at the next session's attach */
     for (size_t i = 0; i < node->workflow_count; i++)
         if (node->workflows[i]->session == number && !node->workflows[i]->is_ended) {
             node->workflows[i]->session = 0;
@@ -441,7 +442,7 @@ static void take_frame(struct fake_node *node, const struct wire_event *event)
     else if (event->type == FRAME_HEARTBEAT)
         (void)wire_send(node->wire, event->connection, FRAME_HEARTBEAT, event->body);
     else if (event->type == FRAME_GOODBYE)
-        take_goodbye(node, event->body);
+        take_goodbye(node, event->connection, event->body);
 }
 
 static void closed(struct fake_node *node, uint64_t connection)

@@ -300,6 +300,11 @@ static void test_step_on_its_way_to_a_worker_that_leaves_spends_no_attempt(void 
         single_attach_worker(single, next, next, 1, "a.work");
         assert_int_equal(single->handouts.connection, next);
         assert_int_equal(single->handouts.attempt, cases[i].attempt);
+
+        /* This close tells the worker that its goodbye has been read. */
+        const struct msg_attach renewed = {.attachment = 2, .session.byte[15] = 40 + i};
+        single_frame(single, leaving, FRAME_ATTACH, &schema_attach, &renewed);
+        assert_int_equal(single->closed, leaving);
     }
 }
 
