@@ -264,6 +264,8 @@ struct pawl_start {
     const char *traceparent; /* W3C trace context of the caller; NULL or invalid: none */
     /* W3C baggage of at most 2,048 bytes, for the run's steps and children; NULL: none. */
     const char *baggage;
+    /* The run waits before its first task until this time, in microseconds since 1970; 0: none. */
+    uint64_t start_at_us;
 };
 
 /* Starts a workflow. Returns PAWL_E_NOT_FOUND for an unknown definition, and PAWL_E_EXISTS or

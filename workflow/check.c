@@ -512,7 +512,7 @@ static void check_slot(struct check *check)
     const struct run_slot *slot = check->row.slot.elements;
     const struct token_row *token = check->row.tokens.elements;
     struct slots slots;
-    assert(!run_is_queued(&check->row));
+    assert(!run_is_queued(&check->row) && !check->row.is_delayed);
     assert(run_awaits_slot(&check->row) == (token->state == TOKEN_QUEUED));
     if (slot->state == SLOT_ASIDE)
         return;
@@ -541,10 +541,23 @@ static void check_slot(struct check *check)
     assert(!can_begin || whole->timer_count > 0);
 }
 
+/* The timer may have fired during a pause, or be parked by a quarantine. */
+static void check_delayed(struct check *check)
+{
+    const struct token_row *token = check->row.tokens.elements;
+    assert(token->state == TOKEN_QUEUED && run_was_delayed(&check->row));
+    assert(
+        check->row.is_held || check->row.is_quarantined ||
+        has_row(check, TABLE_TIMER,
+                key_timer(&check->arena, check->row.start_at_us, check->run, DELAY_TIMER_NUMBER)));
+}
+
 static void check_open(struct check *check)
 {
     if (run_slot_state(&check->row) != SLOT_NONE)
         check_slot(check);
+    if (check->row.is_delayed)
+        check_delayed(check);
     check_named(check);
     assert(check->row.ended_us == 0);
     check_tokens(check);
@@ -572,6 +585,7 @@ static void check_closed(struct check *check)
 {
     const struct token_row *tokens = check->row.tokens.elements;
     assert(!run_status_is_open(check->row.status) && check->row.status <= RUN_CANCELLED);
+    assert(!check->row.is_delayed);
     assert(!check->row.is_held && run_own_incident(&check->row) == 0);
     assert(!run_is_queued(&check->row) && id128_is_none(check->row.behind));
     assert(run_slot_state(&check->row) == SLOT_NONE);

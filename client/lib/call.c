@@ -68,8 +68,11 @@ static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *give
             .attributes = buffer_bytes(&attributes),
             .traceparent = traceparent_valid(bytes_string(start.traceparent)),
             .baggage = bytes_string(start.baggage),
+            .start_at_us = start.start_at_us,
         };
-        const struct question question = {.kind = REQUEST_START,
+        /* An older leader rejects a kind that it does not know, but would ignore the time. */
+        const enum request_kind kind = start.start_at_us != 0 ? REQUEST_START_AT : REQUEST_START;
+        const struct question question = {.kind = kind,
                                           .message = &message,
                                           .request_id = start.request_id,
                                           .timeout_ms =

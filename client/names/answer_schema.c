@@ -3,6 +3,7 @@
 /* The other answers have the same names on the wire, or are a user's data. */
 static const enum api_schema schemas[UINT8_MAX + 1] = {
     [REQUEST_START] = API_StartedWorkflow,
+    [REQUEST_START_AT] = API_StartedWorkflow,
     [REQUEST_AWAIT] = API_StartedWorkflow,
     [REQUEST_SHOW] = API_Workflow,
     [REQUEST_WHY] = API_Explanation,

@@ -156,3 +156,17 @@ test('a start is queued from the form, and links to the run ahead', async ({ pag
   await page.getByRole('link', { name: /^…/ }).click();
   await expect(page.getByRole('main')).toContainText('Next in queue');
 });
+
+test('a retry after the deadline asks for its renewal', async ({ page, cluster }) => {
+  await deploy(cluster, 'late', 'timeout: { after: PT0.1S }\ndo: [pay: {call: late.pay}]');
+  await start(cluster, 'late');
+  await page.goto(workflowUrl('repairs', 'late'));
+  await expect(why(page)).toContainText('took too long');
+
+  await button(why(page), 'Retry').click();
+  const dialog = page.getByRole('dialog');
+  await expect(dialog).toContainText('The deadline of the workflow passed');
+  await expect(button(dialog, 'Retry')).toBeDisabled();
+  await dialog.getByLabel('Continue after the deadline').check();
+  await submit(page, 'Retry');
+});

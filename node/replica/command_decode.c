@@ -124,6 +124,7 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
     struct arena *arena = &replica->turn_arena;
     switch ((enum request_kind)request->kind) {
     case REQUEST_START:
+    case REQUEST_START_AT:
     case REQUEST_SUBMIT:
         return start_decode(request, arena, out);
     case REQUEST_REPORT:

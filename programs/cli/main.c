@@ -37,7 +37,9 @@ static enum exit_code run(int count, char **texts, char **given)
         help_write(stdout, &arguments);
         return arguments.values[OPTION_HELP] != NULL ? EXIT_OK : EXIT_USAGE;
     }
-    if (names_variable_take(&arguments, &diag) != PAWL_OK)
+    if (names_variable_take(&arguments, &diag) != PAWL_OK ||
+        (!arguments.command->skips_namespace_variable &&
+         namespace_variable_take(&arguments, &diag) != PAWL_OK))
         return usage_fail(&arguments, diag.text);
     if (arguments.overridden != NULL && !wants_json(&arguments))
         fprintf(stderr, "warning: --%s is repeated; only its last value is used\n",

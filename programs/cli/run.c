@@ -133,7 +133,9 @@ enum exit_code worker_run(const struct arguments *arguments)
 {
     struct arguments complete = *arguments;
     struct pawl_diag diag = {0};
-    if (service_begin(&complete, "PAWL_RUN", &diag) == PAWL_OK)
+    /* PAWL_RUN_NAMESPACE takes precedence over PAWL_NAMESPACE. */
+    if (service_begin(&complete, "PAWL_RUN", &diag) == PAWL_OK &&
+        namespace_variable_take(&complete, &diag) == PAWL_OK)
         return types_serve(&complete);
     (void)error_print(arguments, PAWL_E_INVALID, diag.text, NULL);
     return EXIT_USAGE;

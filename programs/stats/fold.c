@@ -197,6 +197,15 @@ static enum pawl_error on_resumed(struct fold *fold, enum slot slot)
     return fold->state == RUN_UNKNOWN ? run_save(fold, RUN_RECALLED) : PAWL_OK;
 }
 
+/* A delay is not part of a run's duration. */
+static uint64_t due_ms(const struct fold *fold)
+{
+    int64_t us;
+    const bool was_delayed =
+        fold->event.start_at.size > 0 && timestamp_parse(fold->event.start_at, &us) == NULL;
+    return was_delayed ? (uint64_t)us / 1000 : fold->tally.started_ms;
+}
+
 static enum pawl_error on_closed(struct fold *fold, enum slot outcome)
 {
     uint64_t duration_ms;
@@ -211,7 +220,7 @@ static enum pawl_error on_closed(struct fold *fold, enum slot outcome)
         TRY(run_migrate(fold, fold->event.version));
     TRY(tally_run(&fold->tally, outcome, 1));
     if (outcome == SLOT_COMPLETED && fold->state == RUN_OPEN) {
-        TRY(elapsed_since(fold, fold->tally.started_ms, &duration_ms));
+        TRY(elapsed_since(fold, due_ms(fold), &duration_ms));
         TRY(tally_duration(&fold->tally, duration_ms));
     }
     struct key kept = {.size = 0};
@@ -291,6 +300,7 @@ static enum pawl_error event_read(struct value_cursor *cursor, struct event *eve
                   {BYTES_INITIAL("detail"), &event->detail, true},
                   {BYTES_INITIAL("version"), &event->version, true},
                   {BYTES_INITIAL("due"), &event->due, true},
+                  {BYTES_INITIAL("startAt"), &event->start_at, true},
                   {BYTES_INITIAL("step"), &event->step, false},
                   {BYTES_INITIAL("attributes"), &event->attributes, false},
                   {BYTES_INITIAL("value"), &event->value, false}};

@@ -18,6 +18,7 @@ enum run_state {
 
 struct event {
     struct bytes id, name, time, run, task, type, detail, version, attributes, value, step, due;
+    struct bytes start_at; /* of a closing event, if the start was delayed */
     struct subject subject;
 };
 

@@ -200,6 +200,8 @@ static const struct field start_fields[] = {
           .meaning = "W3C baggage of the caller"),
     FIELD(struct msg_start, is_reuse_unstated, 12, FIELD_BOOL,
           .meaning = "the caller has chosen no on_reuse, which is 0; a finished id is an error"),
+    FIELD(struct msg_start, start_at_us, 13, FIELD_U64,
+          .meaning = "when the run is to begin, in microseconds since 1970; 0: now"),
 };
 SCHEMA_LOOPS(start)
 const struct schema schema_start = SCHEMA_LOOPED("start", struct msg_start, start);

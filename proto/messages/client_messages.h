@@ -187,6 +187,7 @@ struct msg_start {
         attributes; /* value: what the run is found by, beside its definition's; or empty */
     struct bytes traceparent; /* of the caller; empty: none */
     struct bytes baggage;     /* likewise */
+    uint64_t start_at_us;     /* since 1970; 0: now */
 };
 
 enum report_outcome {

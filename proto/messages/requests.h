@@ -58,6 +58,8 @@
     X(DECIDED, CONTROL_RENEW, 230, &schema_control, TIMED, CONTROL)                                \
     /* SIGNAL with `on_reuse`, likewise. */                                                        \
     X(DECIDED, SIGNAL_REUSE, 142, &schema_publish, TIMED, SIGNAL)                                  \
+    /* START with `start_at_us`, likewise. */                                                      \
+    X(DECIDED, START_AT, 237, &schema_start, TIMED, START)                                         \
     /* CONTROL with `required_level`, which covers all later options. */                           \
     X(DECIDED, CONTROL_VERSIONED, 234, &schema_control, TIMED, CONTROL)                            \
     /* The same with a `visit`. An older node rejects these, but would skip the field. */          \

@@ -12,6 +12,7 @@ import pytest
 from cluster import Failed
 from gateway import Gateway
 from releases import GO_DRIVER, JAVA_DRIVER, JVM_QUICK_START, LANGUAGES, LAST, ROOT, SDKS
+from scenario import hold_version
 from tenants import PROGRAMS, Tenants
 
 DECLINED = {'type': 'https://example.com/declined', 'status': 402, 'title': 'No', 'detail': '0 €'}
@@ -234,3 +235,22 @@ def test_a_handle_follows_its_continuation_on_a_released_cluster(test, release, 
     words = [sys.executable, test.write('flow.py', CONTINUING_FUNCTION)]
     program = test.spawn('function', words, sdk.environment)
     assert program.wait() == 0, program.log()
+
+
+@pytest.mark.parametrize('older', ['gateway', 'node', 'cluster version'])
+def test_a_delayed_start_is_rejected_during_an_upgrade(test, today, older):
+    (LAST.programs() if older == 'node' else today).use(test)
+    cluster = test.cluster(1)
+    if older == 'cluster version':
+        hold_version(cluster.nodes[0], LAST.programs().cluster_version)
+    cluster.form()
+    test.deploy("document: { dsl: '1.0.3', namespace: default, name: post, version: '1.0.0' }\n"
+                'do: [ send: { set: { sent: true } } ]')
+    (LAST.programs() if older == 'gateway' else today).use(test)
+    gateway = Gateway(test).start()
+
+    body = {'definition': 'post', 'startAt': '2100-01-01T00:00:00Z'}
+    problem = gateway.request('POST', '/v1/namespaces/default/workflows', json=body).json
+    codes = {'gateway': 'INVALID', 'node': 'UNSUPPORTED', 'cluster version': 'VERSION'}
+    assert problem['code'] == codes[older], problem
+    assert test.pawl_ok('wf', 'count').out.strip() == '0'

@@ -100,6 +100,15 @@ def queue_a_start(api):
     assert api.explainRun(run=second['run'])['waits'][0]['reason'] == 'queued'
     assert api.getRunState(run=first['run']) == {'run': first['run'], 'fresh': True}
     assert api.getWorkflowState(workflowId=first['workflowId'])['fresh']
+
+    time = '2100-01-01T00:00:00.000Z'
+    delayed = api.startWorkflow({'definition': 'ask', 'startAt': time}, status=201)
+    assert (delayed['startAt'], delayed['status']) == (time, 'waiting')
+    assert api.getRun(run=delayed['run'])['startAt'] == time
+    assert api.explainRun(run=delayed['run'])['waits'][0]['dueAt'] == time
+    api.cancelRun({}, run=delayed['run'])
+    assert 'offset' in api.startWorkflow({'definition': 'ask', 'startAt': time[:-1]},
+                                         status=400)['detail']
     assert api.createFollowToken({}, workflowId='turns')['path'].count('pft_') == 1
     for started in (second, first):
         api.terminateRun({}, run=started['run'])
@@ -107,6 +116,17 @@ def queue_a_start(api):
         if started is first:
             assert b'"terminated"' in api.followWorkflow(workflowId='turns')
         api.deleteRun(run=started['run'])
+
+
+def renew_a_deadline(api):
+    api.deploy("document: { dsl: '1.0.3', namespace: shop, name: late, version: '1.0.0' }\n"
+               'timeout: { after: PT0.1S }\ndo: [ nap: { call: nap } ]')
+    where = {'run': api.startWorkflow({'definition': 'late'})['run']}
+    wait_until('the deadline', lambda: 'overdueSince' in api.explainRun(**where)['waits'][0])
+    assert api.skipRunTask({}, status=409, **where)['reason'] == 'deadline-passed'
+    assert api.skipRunTask({'renewDeadline': True}, **where)['status'] == 'completed'
+    api.deleteRun(**where)
+    api.deleteDefinitionVersion(name='late', version='1.0.0')
 
 
 def deploy_definitions(api):
@@ -896,6 +916,7 @@ def test_every_operation(test):
     api = Api(gateway)
     deploy_definitions(api)
     queue_a_start(api)
+    renew_a_deadline(api)
     for by in ('Workflow', 'Run'):
         complete_a_trip(api, by)
         fail_and_compensate_a_trip(api, by)

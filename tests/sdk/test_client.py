@@ -26,6 +26,17 @@ def test_signal_with_start_and_reply(sdk):
 
 
 @pytest.mark.shared
+def test_a_delayed_start(sdk):
+    client = sdk.client()
+    client.deploy('listen')
+    started = client.call('start', definition='listen', workflowId='w',
+                          startAt='2100-03-01T09:00:00+01:00')
+    assert started['status'] == 'waiting'
+    assert client.call('show', workflowId='w')['startAt'].startswith('2100-03-01T08:00:00')
+    assert client.call('why', workflowId='w')['waits'][0]['reason'] == 'delayed'
+
+
+@pytest.mark.shared
 def test_human_tasks(sdk):
     client = sdk.client()
     client.deploy('approve')

@@ -87,6 +87,10 @@ pawl_test(workflow_id_queue_test SOURCES run/id_queue_test.c ROOMS workflow LIBR
   support_workflow)
 pawl_test(workflow_starts_test SOURCES starts/starts_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_delay_test SOURCES starts/delay_test.c code/function.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_overdue_test SOURCES recovery/overdue_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_slots_test SOURCES slots/slots_test.c code/function.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_checkpoint_test SOURCES run/checkpoint_test.c ROOMS workflow LIBRARIES

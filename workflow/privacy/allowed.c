@@ -33,7 +33,7 @@ bool allowed_message(struct bytes reason)
         "backfill-running,batch-entry-invalid,batch-entry-unknown,batch-finished,"
         "batch-not-found,batch-option-invalid,batch-settling,child-cannot-continue,"
         "child-not-awaited,cluster-not-formed,cluster-version-too-low,"
-        "compensation-has-old-input,definition-not-found,definition-unreleased,"
+        "compensation-has-old-input,deadline-passed,definition-not-found,definition-unreleased,"
         "follows-function,fork-after-quarantine,fork-among-branches,"
         "fork-compensation-interrupted,fork-compensation-unassigned,fork-id-in-use,"
         "fork-in-loop,fork-step-missing,fork-too-large,fork-too-many-signals,"
@@ -163,7 +163,7 @@ static const struct allowed incidents = {
 static const struct allowed run = {
     .shown = "namespace,workflowId,run,definition,version,status,startedAt,endedAt,"
              "parent,queuedBehind,nextRun,continuedAs,committed,priority,position,due,"
-             "unknownOutcomes,noteCount",
+             "startAt,unknownOutcomes,noteCount",
     .masked = "input,output,state",
     .nested = {{"fault", &fault},
                {"positions", &position},
@@ -192,7 +192,8 @@ static const struct allowed runs = {
 /* ---- explanations ---- */
 
 static const struct allowed repair_request = {
-    .shown = "effect,key,task,incident,newKey,acceptArguments,accept,always,lateReport",
+    .shown = "effect,key,task,incident,newKey,acceptArguments,accept,always,lateReport,"
+             "renewDeadline",
 };
 
 static const struct allowed repair = {
@@ -221,7 +222,7 @@ static const struct allowed doubt = {.shown = "check,id,expression"};
 /* redact_why has removed the payloads that would reach `says`, `detail`, `summary` and `notes`. */
 static const struct allowed wait = {
     .shown = "because,says,detail,summary,notes,visit,task,type,source,by,effect,step,"
-             "attempt,incident,toUndo,items,since,due,keys,harmless",
+             "attempt,incident,toUndo,items,since,due,keys,harmless,overdueSince",
     .nested = {{"values", &wait_values},
                {"repairs,choices", &repair},
                {"doubt", &doubt},
@@ -278,7 +279,7 @@ static const struct allowed *event_further(struct bytes event)
 }
 
 static const struct allowed event = {
-    .shown = "id,event,time,namespace,workflowId,run,definition,version,startedAt,"
+    .shown = "id,event,time,namespace,workflowId,run,definition,version,startedAt,startAt,"
              "parent,task,type,by,traceparent,step,attempt,term,index,ordinal,effect,"
              "retryable,inferred,session,items,due,valueOmitted,originalTask",
     .masked = "warning",

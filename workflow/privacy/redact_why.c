@@ -61,6 +61,7 @@ static void detail_write(const struct wait *wait, struct buffer *out)
     case WAIT_FOR_RESCUE:
     case WAIT_FOR_CHILD:
     case WAIT_FOR_INQUIRY:
+    case WAIT_FOR_START:
     case WAIT_CAUSES:
         break;
     }

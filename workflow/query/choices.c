@@ -22,7 +22,13 @@ struct choices {
     char cause[17];   /* of the incident, as the list of incidents has it */
 };
 
-static void repair_pack(struct buffer *out, const struct repair *repair)
+static bool continues_run(const struct repair *repair)
+{
+    return strcmp(repair->operation, "retry") == 0 || strcmp(repair->operation, "skip") == 0 ||
+           strcmp(repair->operation, "move") == 0;
+}
+
+static void repair_pack(struct buffer *out, const struct repair *repair, bool renews_deadline)
 {
     const struct counted whole = counted_map(out);
     pack_pair_string(out, "operation", bytes_string(repair->operation));
@@ -41,17 +47,22 @@ static void repair_pack(struct buffer *out, const struct repair *repair)
     pack_optional_flag(out, "accept", repair->accepts_doubt);
     pack_optional_flag(out, "always", repair->accepts_always);
     pack_optional_flag(out, "lateReport", repair->uses_late_report);
+    pack_optional_flag(out, "renewDeadline", renews_deadline);
     counted_close(request);
     counted_close(whole);
 }
 
 void repairs_pack(struct buffer *out, const char *name, const struct repair *repairs,
-                  uint32_t count)
+                  uint32_t count, enum continuing continuing)
 {
     pack_text(out, name);
-    pack_array(out, count);
-    for (uint32_t i = 0; i < count; i++)
-        repair_pack(out, &repairs[i]);
+    const struct counted list = counted_array(out);
+    for (uint32_t i = 0; i < count; i++) {
+        const bool needs_renewal = continuing != CONTINUING_PLAIN && continues_run(&repairs[i]);
+        if (!needs_renewal || continuing == CONTINUING_RENEWS)
+            repair_pack(out, &repairs[i], needs_renewal);
+    }
+    counted_close(list);
 }
 
 /* Only the first of several equal operations counts, unless the cause is in doubt. */
@@ -361,6 +372,11 @@ enum pawl_error choices_find(const struct repair_plan *plan)
         return PAWL_OK;
 
     const size_t begin = query->scratch->size;
-    repairs_pack(query->scratch, "choices", choices.list, choices.count);
-    return query_answer_take(query, begin, &wait->choices);
+    repairs_pack(query->scratch, "choices", choices.list, choices.count, CONTINUING_PLAIN);
+    TRY(query_answer_take(query, begin, &wait->choices));
+    if (wait->overdue_us == 0)
+        return PAWL_OK;
+
+    repairs_pack(query->scratch, "choices", choices.list, choices.count, CONTINUING_RENEWS);
+    return query_answer_take(query, begin, &wait->overdue_choices);
 }

@@ -238,6 +238,9 @@ static enum pawl_error summary_pairs(struct query *query, const struct query_run
         pack_text(out, "startedAt");
         time_pack(run->row.started_us, out);
     }
+    const bool has_start_time = !is_start && run_was_delayed(&run->row);
+    if (has_start_time)
+        time_pair_pack(out, "startAt", run->row.start_at_us);
     const bool has_parent = is_start && !id128_is_none(run->row.parent.run);
     if (has_parent)
         pack_pair_id(out, "parent", run->row.parent.run);
@@ -245,7 +248,7 @@ static enum pawl_error summary_pairs(struct query *query, const struct query_run
     if (is_start)
         then.row.changed_attributes = bytes_of(NULL, 0);
     TRY(query_attributes_pack(query, &then));
-    *count_out = 1u + !is_start + has_parent + query_has_attributes(&then);
+    *count_out = 1u + !is_start + has_start_time + has_parent + query_has_attributes(&then);
     return query_answer_take(query, begin, pairs_out);
 }
 

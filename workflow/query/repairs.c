@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/doubts.h"
 #include "proto/value/code_step.h"
 #include "workflow/definition/definition.h"
@@ -15,6 +16,7 @@
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"
 #include "workflow/run/warnings/fallback.h"
+#include "workflow/run/warnings/overdue.h"
 
 static void repair_add(struct repair_plan *plan, struct repair repair)
 {
@@ -573,24 +575,52 @@ static enum pawl_error reported_find(struct repair_plan *plan)
     return PAWL_OK;
 }
 
+/* Finds the earlier of the run's deadline and that of the child which a retry would continue. */
+static enum pawl_error overdue_find(const struct repair_plan *plan)
+{
+    const struct adviser *adviser = plan->adviser;
+    if (plan->token == NULL || adviser->definition == NULL ||
+        adviser->query->level < LEVEL_OVERDUE_RUNS)
+        return PAWL_OK;
+
+    uint64_t child_us;
+    TRY(wf_child_overdue_us(&adviser->query->rows, adviser->run->id, &plan->token->awaited,
+                            &child_us));
+    const uint64_t own_us = wf_overdue_us(&adviser->run->row, adviser->definition);
+    const bool is_child_first = child_us != 0 && (own_us == 0 || child_us < own_us);
+    plan->wait->overdue_us = is_child_first ? child_us : own_us;
+    return PAWL_OK;
+}
+
+static enum pawl_error plan_pack(const struct repair_plan *plan, enum continuing continuing,
+                                 struct bytes *pairs_out)
+{
+    struct buffer *out = plan->adviser->query->scratch;
+    const size_t begin = out->size;
+
+    pack_text(out, "keys");
+    pack_array(out, plan->key_count);
+    for (uint32_t i = 0; i < plan->key_count; i++)
+        pack_string(out, plan->keys[i]);
+    repairs_pack(out, "repairs", plan->repairs, plan->repair_count, continuing);
+    return query_answer_take(plan->adviser->query, begin, pairs_out);
+}
+
 enum pawl_error repairs_find(const struct adviser *adviser, const struct token_row *token,
                              struct wait *wait)
 {
     struct repair_plan plan = {.adviser = adviser, .token = token, .wait = wait};
-    struct buffer *out = adviser->query->scratch;
+    TRY(overdue_find(&plan));
     TRY(plan_make(&plan));
     TRY(reported_find(&plan));
     TRY(choices_find(&plan));
     if (plan.repair_count == 0)
         return PAWL_OK;
 
-    const size_t begin = out->size;
-    pack_text(out, "keys");
-    pack_array(out, plan.key_count);
-    for (uint32_t i = 0; i < plan.key_count; i++)
-        pack_string(out, plan.keys[i]);
-    repairs_pack(out, "repairs", plan.repairs, plan.repair_count);
-    return query_answer_take(adviser->query, begin, &wait->repairs);
+    /* A renewal needs judgement, so a program that follows these repairs is not offered one. */
+    if (wait->overdue_us != 0)
+        TRY(plan_pack(&plan, CONTINUING_OMITTED, &wait->overdue_repairs));
+    return plan_pack(&plan, CONTINUING_PLAIN, &wait->repairs);
 }
 
 /* A retry continues all places, so each that may have had an effect is settled first. */

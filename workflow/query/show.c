@@ -394,6 +394,8 @@ static void parent_pack(struct buffer *out, const struct run_row *row)
 
 static void queue_pack(struct buffer *out, const struct run_row *row)
 {
+    if (run_was_delayed(row))
+        time_pair_pack(out, "startAt", row->start_at_us);
     if (run_is_queued(row))
         pack_pair_id(out, "queuedBehind", row->ahead);
     if (!id128_is_none(row->behind))
@@ -442,7 +444,7 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
                       (run->row.arrivals.count > 0) + (loops.size > 0) + run_is_queued(&run->row) +
                       !id128_is_none(run->row.behind) + (request.size > 0) +
                       (run->row.baggage.size > 0) + run->row.has_committed +
-                      function_pair_count(&run->row));
+                      run_was_delayed(&run->row) + function_pair_count(&run->row));
     query_head_pack(out, run);
     parent_pack(out, &run->row);
     queue_pack(out, &run->row);

@@ -82,8 +82,11 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, error_status, 96, FIELD_U32),
     FIELD(struct wait, recorded_runtime, 97, FIELD_STRING),
     FIELD(struct wait, failed_runtime, 98, FIELD_STRING),
-    FIELD(struct wait, removed_api, 110, FIELD_U8),
     FIELD(struct wait, doubt, 99, FIELD_BINARY),
+    FIELD(struct wait, removed_api, 110, FIELD_U8),
+    FIELD(struct wait, overdue_us, 115, FIELD_U64),
+    FIELD(struct wait, overdue_repairs, 116, FIELD_BINARY),
+    FIELD(struct wait, overdue_choices, 117, FIELD_BINARY),
 };
 static const struct schema schema_wait = SCHEMA("wait", struct wait, wait_fields);
 
@@ -470,7 +473,7 @@ static enum pawl_error queue_tell(struct search *search)
     struct wait *wait = wait_add(search, WAIT_FOR_QUEUE);
     struct workflow_row queue;
     char ahead[37], first[37];
-    wait->since_us = row->started_us;
+    wait->since_us = row->is_delayed ? row->started_us : run_due_us(row, row->started_us);
     if (run_slot_state(row) == SLOT_WAITING)
         return query_slot_wait(search->query, row, wait);
 
@@ -494,6 +497,17 @@ static enum pawl_error queue_tell(struct search *search)
                  ahead, first, queue.queued_count);
     wait->detail = bytes_string(text);
     return PAWL_OK;
+}
+
+static enum pawl_error start_tell(struct search *search)
+{
+    const struct run_row *row = &search->run->row;
+    if (row->is_delayed) {
+        struct wait *wait = wait_add(search, WAIT_FOR_START);
+        wait->since_us = row->started_us;
+        wait->due_us = row->start_at_us;
+    }
+    return row->is_delayed && !run_is_queued(row) ? PAWL_OK : queue_tell(search);
 }
 
 static enum pawl_error backoff_tell(struct search *search, const struct token_row *token)
@@ -612,7 +626,7 @@ static enum pawl_error state_tell(struct search *search, const struct token_row 
                    ? function_tell(search, run_code(&search->run->row))
                    : event_tell(search, token);
     case BRANCH_QUEUED:
-        return queue_tell(search);
+        return start_tell(search);
     case BRANCH_FROZEN:
     case BRANCH_JOINED: /* what the other branches wait for is told */
         return PAWL_OK;

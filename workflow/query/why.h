@@ -27,6 +27,7 @@ enum wait_cause {
     WAIT_FOR_DECISION,
     WAIT_FOR_DRAIN,   /* of `step_count` steps, or of compensations; `detail` is what follows */
     WAIT_FOR_INQUIRY, /* the finished run has `step_count` unknown outcomes */
+    WAIT_FOR_START,   /* the run is delayed */
     WAIT_CAUSES,
 };
 
@@ -101,6 +102,10 @@ struct wait {
     bool offers_new_key;
     struct bytes repairs; /* the pairs `keys` and `repairs` (repairs.h); may be empty */
     struct bytes choices; /* the pair `choices` (choices.h); may be empty */
+
+    /* From this time on, the next two replace those (run/warnings/overdue.h); 0: never. */
+    uint64_t overdue_us;
+    struct bytes overdue_repairs, overdue_choices;
 };
 
 static inline bool wait_has_runtime_change(const struct wait *wait)

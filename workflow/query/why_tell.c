@@ -371,6 +371,19 @@ static void queue_tell(struct teller *teller, const struct wait *wait)
     say_bytes(teller, wait->detail);
 }
 
+static void start_tell(struct teller *teller, const struct wait *wait)
+{
+    char at[25];
+    time_format(wait->due_us, at);
+    teller->because = REASON_WAIT_DELAYED;
+    if (wait->due_us <= teller->now_us) {
+        say(teller, "its start has been due since %s", at);
+        return;
+    }
+    say(teller, "its start is delayed until %s, for ", at);
+    say_time(teller, until(teller, wait->due_us));
+}
+
 static void undo_tell(struct teller *teller, const struct wait *wait)
 {
     teller->because = REASON_WAIT_COMPENSATION;
@@ -602,6 +615,19 @@ static void doubt_tell(struct teller *teller, const struct doubt *doubt)
             answers[doubt_rule(doubt->check)->answer]);
 }
 
+static bool is_overdue(const struct teller *teller, const struct wait *wait)
+{
+    return wait->overdue_us != 0 && wait->overdue_us <= teller->now_us &&
+           wait->help != HELP_GIVEN_UP;
+}
+
+static void overdue_tell(struct teller *teller, const struct wait *wait)
+{
+    char at[25];
+    time_format(wait->overdue_us, at);
+    say(teller, "the deadline passed at %s, so a retry, a skip or a move must renew it", at);
+}
+
 static void person_tell(struct teller *teller, const struct wait *wait)
 {
     const struct doubt doubt = doubt_unpack(wait->doubt);
@@ -662,7 +688,8 @@ static void failure_tell(struct teller *teller, const struct wait *wait)
 /* These waits end by a dispatch or a timer. */
 static bool is_held_by_cluster(const struct teller *teller, const struct wait *wait)
 {
-    const bool has_timer = wait->cause == WAIT_FOR_TIME || wait->cause == WAIT_FOR_RETRY;
+    const bool has_timer = wait->cause == WAIT_FOR_TIME || wait->cause == WAIT_FOR_RETRY ||
+                           wait->cause == WAIT_FOR_START;
     const bool is_due = has_timer && wait->due_us != 0 && wait->due_us <= teller->now_us;
     return teller->workers->is_cluster_paused &&
            (is_due || wait->cause == WAIT_FOR_WORKER || wait->cause == WAIT_FOR_LIMIT ||
@@ -688,7 +715,7 @@ static void wait_tell(struct teller *teller, const struct wait *wait)
         [WAIT_FOR_EVENT] = event_tell,       [WAIT_FOR_LIMIT] = limit_tell,
         [WAIT_FOR_QUEUE] = queue_tell,       [WAIT_FOR_OUTCOME] = detached_tell,
         [WAIT_FOR_DECISION] = decision_tell, [WAIT_FOR_DRAIN] = drain_tell,
-        [WAIT_FOR_INQUIRY] = inquiry_tell,
+        [WAIT_FOR_INQUIRY] = inquiry_tell,   [WAIT_FOR_START] = start_tell,
     };
     const uint32_t *items = wait->items.elements;
     buffer_reset(teller->says);
@@ -704,6 +731,10 @@ static void wait_tell(struct teller *teller, const struct wait *wait)
         cluster_pause_tell(teller);
     else
         tell[wait->cause](teller, wait);
+    if (is_overdue(teller, wait)) {
+        say(teller, "; ");
+        overdue_tell(teller, wait);
+    }
     say_bytes(teller, wait->signals);
 
     /* Such a wait keeps its own reason, because resuming the cluster does not end it. */
@@ -766,10 +797,15 @@ static void parts_pack(struct teller *teller, struct buffer *out, const struct w
 {
     enum { SEPARATOR_BYTES = sizeof "; " - 1 };
     pack_pair_string(out, "summary", summary_of(wait));
-    pack_value(out, wait->choices);
+    pack_value(out, is_overdue(teller, wait) ? wait->overdue_choices : wait->choices);
 
     pack_text(out, "notes");
     const struct counted notes = counted_array(out);
+    if (is_overdue(teller, wait)) {
+        buffer_reset(teller->says);
+        overdue_tell(teller, wait);
+        pack_string(out, buffer_bytes(teller->says));
+    }
     if (wait_has_runtime_change(wait)) {
         buffer_reset(teller->says);
         runtime_tell(teller, wait);
@@ -849,7 +885,9 @@ static void wait_pack(struct teller *teller, struct buffer *out, const struct wa
     fields_pack(out, wait);
     if (wait->cause == WAIT_FOR_WORKER)
         crew_pack(teller, out, wait);
-    pack_value(out, wait->repairs);
+    if (is_overdue(teller, wait))
+        time_pair_pack(out, "overdueSince", wait->overdue_us);
+    pack_value(out, is_overdue(teller, wait) ? wait->overdue_repairs : wait->repairs);
     (void)progress_pack(teller->workers, wait, teller->why->waits.count, out);
     pack_text(out, "values");
     pack_value(out, teller->values);

@@ -63,6 +63,7 @@ enum wf_mutant {
     WF_MUTANT_SPELLING_COMPARED,       /* a retry must have the same bytes as the first request */
     WF_MUTANT_SPELLING_ALIAS_LOST,     /* a request is not recognised by its alias */
     WF_MUTANT_QUEUE_OVERTAKEN,         /* a queued run does not wait for its turn */
+    WF_MUTANT_DELAY_CUT_SHORT,         /* a delayed run begins as soon as it has its ID */
     WF_MUTANT_SLOT_UNCOUNTED,          /* a run that has waited begins without a slot */
     WF_MUTANT_SLOT_UNAWAITED,          /* a run works while it waits for a slot */
     WF_MUTANT_SIGNAL_NOT_FORWARDED,    /* a finishing run drops a signal with start */

@@ -431,6 +431,9 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, question_undo, 94, FIELD_U32),
     FIELD(struct run_row, is_question_attended, 95, FIELD_BOOL),
     FIELD(struct run_row, is_named_child, 100, FIELD_BOOL),
+    FIELD(struct run_row, start_at_us, 105, FIELD_U64),
+    FIELD(struct run_row, is_delayed, 106, FIELD_BOOL),
+    FIELD(struct run_row, stopped_deadline_us, 107, FIELD_U64),
     FIELD(struct run_row, baggage, 110, FIELD_STRING),
     FIELD(struct run_row, parent_workflow_id, 111, FIELD_STRING),
     FIELD(struct run_row, begun_index, 117, FIELD_U64),
@@ -707,6 +710,7 @@ static const struct field request_row_fields[] = {
     FIELD(struct request_row, is_queued, 12, FIELD_BOOL),
     FIELD(struct request_row, incident_last, 13, FIELD_U32),
     FIELD(struct request_row, replaced, 20, FIELD_ID),
+    FIELD(struct request_row, start_at_us, 21, FIELD_U64),
 };
 SCHEMA_LOOPS(request_row)
 const struct schema schema_request_row =

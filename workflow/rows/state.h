@@ -101,7 +101,7 @@ enum token_state {
     TOKEN_STOPPED = 5, /* an incident waits */
     TOKEN_JOINED = 8,  /* its branch has ended with `value`, and others have not */
     TOKEN_LISTEN = 9,  /* a listen task waits for events */
-    TOKEN_QUEUED = 10, /* the run waits for its workflow ID or a slot, and has no frame yet */
+    TOKEN_QUEUED = 10, /* the run waits for its time, its ID or a slot, and has no frame yet */
     /* Only where a run has failed, or a token is halted or frozen: */
     TOKEN_LEAVE = 6,  /* about to leave the innermost task with `value`; then `flow` */
     TOKEN_RESUME = 7, /* what that task waited for has come, or its list has ended, with `value` */
@@ -469,7 +469,10 @@ struct run_row {
     struct bytes baggage;            /* W3C baggage of its start; it is payload */
     struct bytes parent_workflow_id; /* only of a function, from cluster version 15 on */
     uint64_t started_us, ended_us;
-    uint64_t last_index; /* its newest journal record */
+    uint64_t start_at_us;         /* of a delayed start (run/throttle/delay.h); else 0 */
+    bool is_delayed;              /* it still waits for that time */
+    uint64_t stopped_deadline_us; /* of its timeout while that is cleared (warnings/overdue.h) */
+    uint64_t last_index;          /* its newest journal record */
     uint32_t last_ordinal;
     uint32_t value_last, step_last, timer_last, undo_last, incident_last; /* numbers given so far */
     uint32_t undo_rounds;                     /* compensations that undid something of all */
@@ -556,10 +559,22 @@ static inline bool run_awaits_slot(const struct run_row *run)
     return run_slot_state(run) == SLOT_WAITING || run_slot_state(run) == SLOT_ASIDE;
 }
 
-/* It waits before its first task, for its workflow ID or for a slot. */
+/* It waits before its first task: for its time, for its workflow ID or for a slot. */
 static inline bool run_is_unbegun(const struct run_row *run)
 {
-    return run_is_queued(run) || run_awaits_slot(run);
+    return run->is_delayed || run_is_queued(run) || run_awaits_slot(run);
+}
+
+/* Returns the time from which a run counts that was created at `started_us`. A fork has the start
+ * time of its past, which precedes its own creation. */
+static inline uint64_t run_due_us(const struct run_row *run, uint64_t started_us)
+{
+    return run->start_at_us > started_us ? run->start_at_us : started_us;
+}
+
+static inline bool run_was_delayed(const struct run_row *run)
+{
+    return run->start_at_us > run->started_us;
 }
 
 static inline uint8_t step_priority(const struct run_row *run, const struct step_row *step)
@@ -762,6 +777,7 @@ struct request_row {
     struct bytes workflow_id; /* START; empty: the request had to serve as one */
     bool is_existing;         /* START: the run was there before */
     bool is_queued;           /* START: the run had to wait for its workflow ID */
+    uint64_t start_at_us;     /* START: the time for which it had to wait; 0: none */
     /* START: `request` is the workflow id of the run in this namespace, and the row stays as long
      * as the run does; empty: it is not */
     struct bytes namespace_name;
@@ -1061,6 +1077,7 @@ struct bytes key_timer(struct arena *arena, uint64_t due_us, struct id128 run, u
 enum { REQUEST_TIMER_NUMBER = 0 };
 #define LISTEN_TIMER_NUMBER  UINT32_MAX
 #define DEQUEUE_TIMER_NUMBER (UINT32_MAX - 1)
+#define DELAY_TIMER_NUMBER   (UINT32_MAX - 2)
 #define EVENT_RANGE_PART     UINT32_MAX          /* ends the owner in the key of a range timer */
 #define TIMER_PARKED_US      ((uint64_t)1 << 62) /* the due time of all parked timers */
 bool key_timer_parse(struct bytes key, uint64_t *due_out, struct id128 *run_out,

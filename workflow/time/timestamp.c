@@ -57,7 +57,7 @@ static bool is_utc(struct bytes text)
     return text.size == 0 || word_is(text, "z") || word_is(text, "utc") || word_is(text, "gmt");
 }
 
-const char *timestamp_parse(struct bytes text, int64_t *us_out)
+static const char *parse(struct bytes text, bool needs_offset, int64_t *us_out)
 {
     static const char expected[] = "expected a date such as 2026-12-31, 2026-12-31T23:59Z or "
                                    "2026-12-31T23:59:59+01:00";
@@ -71,6 +71,8 @@ const char *timestamp_parse(struct bytes text, int64_t *us_out)
     if (text.size > 0 && (!scan_any(&text, "Tt ") || !scan_time(&text, is_compact, &civil, &us)))
         return expected;
     scan_spaces(&text);
+    if (needs_offset && text.size == 0)
+        return "expected a time that ends with Z or an offset, such as 2026-12-31T09:00+01:00";
     if (!is_utc(text) && !timestamp_parse_offset(text, &offset_s))
         return "the time must end with Z or with an offset such as +01:00";
     const struct civil date = {.year = civil.year, .month = civil.month, .day = civil.day};
@@ -80,5 +82,23 @@ const char *timestamp_parse(struct bytes text, int64_t *us_out)
     if (civil.hour > 23 || civil.minute > 59 || civil.second > 60)
         return "that time of day does not exist";
     *us_out = (civil_seconds(&civil) - offset_s) * 1000000 + us;
+    return NULL;
+}
+
+const char *timestamp_parse(struct bytes text, int64_t *us_out)
+{
+    return parse(text, false, us_out);
+}
+
+const char *timestamp_parse_instant(struct bytes text, uint64_t *us_out)
+{
+    int64_t us;
+    const char *problem = parse(text, true, &us);
+    if (problem != NULL)
+        return problem;
+    if (us <= 0)
+        return "that time is not after 1970; it may be a zero value";
+
+    *us_out = (uint64_t)us;
     return NULL;
 }

@@ -14,6 +14,9 @@
 
 /* Returns NULL and the microseconds since 1970, or the reason why `text` is not a timestamp. */
 const char *timestamp_parse(struct bytes text, int64_t *us_out);
+/* The same for a time at which something is to happen. It must have an offset, because its author
+ * would otherwise mean a local time. The result is never 0. */
+const char *timestamp_parse_instant(struct bytes text, uint64_t *us_out);
 /* Reads an offset from UTC: +01:00, -0530 or +01. Returns false if `text` is anything else. */
 bool timestamp_parse_offset(struct bytes text, int32_t *seconds_out);
 

@@ -14,6 +14,7 @@
 #include "workflow/query/query.h"
 #include "workflow/query/why.h"
 #include "workflow/run/control/control.h"
+#include "workflow/time/timestamp.h"
 #include "workflow/trial/stage.h"
 #include "workflow/trial/system_date.h"
 
@@ -146,12 +147,18 @@ static enum pawl_error deploy(struct simulation *simulation)
 static enum pawl_error start(struct simulation *simulation)
 {
     const struct bytes request = simulation->request;
-    const struct msg_start message = {.namespace_name = simulation->namespace_name,
-                                      .definition = text_of(request, "definition"),
-                                      .version = text_of(request, "version"),
-                                      .workflow_id = text_of(request, "workflowId"),
-                                      .baggage = text_of(request, "baggage"),
-                                      .input = part_of(request, "input")};
+    struct msg_start message = {.namespace_name = simulation->namespace_name,
+                                .definition = text_of(request, "definition"),
+                                .version = text_of(request, "version"),
+                                .workflow_id = text_of(request, "workflowId"),
+                                .baggage = text_of(request, "baggage"),
+                                .input = part_of(request, "input")};
+    const char *problem =
+        part_of(request, "startAt").size > 0
+            ? timestamp_parse_instant(text_of(request, "startAt"), &message.start_at_us)
+            : NULL;
+    if (problem != NULL)
+        return diag_fail(&simulation->diag, PAWL_E_INVALID, "startAt: %s", problem);
     return decide(simulation, (struct command){.kind = CMD_START, .start = message});
 }
 
@@ -242,6 +249,7 @@ static enum pawl_error control(struct simulation *simulation)
         .task = text_of(request, "task"),
         .accepts_arguments = value_map_is_true(request, BYTES_LITERAL("acceptArguments")),
         .accepts_doubt = value_map_is_true(request, BYTES_LITERAL("accept")),
+        .continues_overdue = value_map_is_true(request, BYTES_LITERAL("renewDeadline")),
         .output = part_of(request, "output")};
     if (part_of(request, "options").size > 0)
         TRY(repair_options_set(&message, part_of(request, "options"), &simulation->diag));

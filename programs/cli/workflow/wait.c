@@ -71,7 +71,7 @@ static bool is_unusual(struct bytes because)
 {
     static const char *const all[] = {"nobody-serves", "places-taken", "workers-drained",
                                       "workers-away",  "paused",       "queued",
-                                      "run-limit"};
+                                      "run-limit",     "delayed"};
     for (size_t i = 0; i < sizeof all / sizeof all[0]; i++)
         if (bytes_equal(because, bytes_string(all[i])))
             return true;

@@ -14,6 +14,7 @@
 #include "proto/messages/traceparent.h"
 #include "proto/text/json.h"
 #include "proto/value/value.h"
+#include "workflow/time/timestamp.h"
 
 static void started_print(struct session *session, FILE *file)
 {
@@ -21,9 +22,14 @@ static void started_print(struct session *session, FILE *file)
     const char *id = pawl_answer_text(session->answer, "workflowId");
     const char *run = pawl_answer_text(session->answer, "run");
     bool is_queued = value_map_is_true(session_value(session), BYTES_LITERAL("queued"));
-    fputs(is_existing ? "existing " : is_queued ? "queued " : "started ", file);
+    const char *start_at = pawl_answer_text(session->answer, "startAt");
+    const char *verb = is_queued ? "queued " : start_at != NULL ? "delayed " : "started ";
+    fputs(is_existing ? "existing " : verb, file);
     text_print(file, bytes_string(id != NULL ? id : "-"));
-    fprintf(file, "  run %s\n", run != NULL ? run : "-");
+    fprintf(file, "  run %s", run != NULL ? run : "-");
+    if (start_at != NULL)
+        fprintf(file, "  until %s", start_at);
+    fputc('\n', file);
     replaced_run_print(session_value(session));
 }
 
@@ -103,6 +109,20 @@ static enum exit_code json_option(const struct arguments *arguments, enum option
     return error == PAWL_E_INVALID ? code : EXIT_USAGE;
 }
 
+static enum exit_code start_time_read(const struct arguments *arguments, uint64_t *us_out)
+{
+    const char *text = arguments->values[OPTION_START_AT];
+    const char *problem = text != NULL ? timestamp_parse_instant(bytes_string(text), us_out) : NULL;
+    if (problem == NULL)
+        return EXIT_OK;
+
+    struct pawl_diag diag = {};
+    (void)diag_fail(&diag, PAWL_E_INVALID, "--start-at \"%.64s\": %s", text, problem);
+    (void)error_print(arguments, PAWL_E_INVALID, diag.text,
+                      "date -Iseconds -d 'tomorrow 9:00' prints a local time with its offset");
+    return EXIT_USAGE;
+}
+
 static enum exit_code start_given(const struct arguments *arguments, struct bytes input,
                                   const char *attributes)
 {
@@ -121,6 +141,8 @@ static enum exit_code start_given(const struct arguments *arguments, struct byte
         .baggage = baggage_escape(arguments->values[OPTION_BAGGAGE], &baggage),
         .on_conflict = (enum pawl_on_conflict)option_choice(arguments, OPTION_ON_CONFLICT),
         .on_reuse = reuse_policy_named(bytes_string(arguments->values[OPTION_ON_REUSE]))};
+    if (start_time_read(arguments, &start.start_at_us) != EXIT_OK)
+        return EXIT_USAGE;
     if (arguments->values[OPTION_FROM] != NULL)
         return workflow_start_file(arguments, &start);
     enum exit_code code = session_open(&session, arguments);

@@ -23,6 +23,7 @@ enum option {
     OPTION_VERSION,
     OPTION_ON_CONFLICT,
     OPTION_ON_REUSE,
+    OPTION_START_AT,
     OPTION_REQUEST,
     OPTION_STATUS,
     OPTION_DEFINITION,
@@ -204,7 +205,8 @@ struct arguments {
     size_t lists_size;
     const char *overridden; /* name of an option whose earlier value was discarded, or NULL */
     bool is_help_command;   /* `pawl help`, as opposed to --help */
-    char **words;           /* none is empty */
+    bool has_namespace_from_variable;
+    char **words; /* none is empty */
     size_t word_count;
     char *const *rest; /* of a command that runs another one: behind --, NULL-terminated */
     char **given; /* main's: all texts in their order, the program's name first, NULL-terminated */

@@ -19,6 +19,7 @@ const struct option_row option_rows[OPTION_COUNT] = {
     [OPTION_VERSION] = {"version", 0, KIND_TEXT, 0, "VERSION"},
     [OPTION_ON_CONFLICT] = {"on-conflict", 0, KIND_CHOICE, 0, "fail|use-existing|terminate|queue"},
     [OPTION_ON_REUSE] = {"on-reuse", 0, KIND_CHOICE, 0, "allow|allow-if-failed|reject"},
+    [OPTION_START_AT] = {"start-at", 0, KIND_TEXT, 0, "TIME"},
     [OPTION_REQUEST] = {"request", 0, KIND_TEXT, 0, "UUID"},
     [OPTION_STATUS] = {"status", 0, KIND_CHOICE, 0,
                        "running|waiting|paused|completed|faulted|cancelled|terminated"},
@@ -163,8 +164,8 @@ const struct command_option global_options[] = {
     OPT(CONNECTION,
         "Credential file, node socket or pawl:// connection string (or set PAWL_CONNECTION)"),
     OPT(NODES, "Client addresses to use instead of those in the connection"),
-    OPT(NAMESPACE, "Namespace (default: the connection's; otherwise \"default\", or all namespaces "
-                   "for lists)"),
+    OPT(NAMESPACE, "Namespace (default: PAWL_NAMESPACE, or the connection's; otherwise "
+                   "\"default\", or all namespaces for lists)"),
     OPT(OUTPUT, "Output format (default: table)"),
     OPT(NAMES, "Confirm that your script reads the names of the HTTP API, which ends the warning "
                "about them (or set PAWL_NAMES)"),

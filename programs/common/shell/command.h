@@ -36,6 +36,11 @@ struct command {
     bool takes_rest; /* needs what follows -- */
     bool is_rest_optional;
     bool takes_secret; /* an argument may be a connection string or a join token */
+
+    /* Without -n: */
+    bool is_destructive;           /* it prints its namespace before it acts */
+    bool skips_namespace_variable; /* it does not read PAWL_NAMESPACE */
+
     enum exit_code (*run)(const struct arguments *arguments);
     const struct command_option *options; /* in addition to global_options; may be NULL */
     const char *details;                  /* further lines of help; may be NULL */

@@ -29,6 +29,16 @@ enum pawl_error names_variable_take(struct arguments *arguments, struct pawl_dia
     return variable_take(arguments, "PAWL", OPTION_NAMES, diag);
 }
 
+enum pawl_error namespace_variable_take(struct arguments *arguments, struct pawl_diag *diag)
+{
+    if (arguments->values[OPTION_NAMESPACE] != NULL)
+        return PAWL_OK;
+
+    TRY(variable_take(arguments, "PAWL", OPTION_NAMESPACE, diag));
+    arguments->has_namespace_from_variable = arguments->values[OPTION_NAMESPACE] != NULL;
+    return PAWL_OK;
+}
+
 enum pawl_error service_begin(struct arguments *arguments, const char *prefix,
                               struct pawl_diag *diag)
 {

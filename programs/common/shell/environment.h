@@ -11,5 +11,8 @@ MUST_USE enum pawl_error service_begin(struct arguments *arguments, const char *
                                        struct pawl_diag *diag);
 /* Sets --names from PAWL_NAMES unless it has a value. Returns PAWL_E_INVALID if it is malformed. */
 MUST_USE enum pawl_error names_variable_take(struct arguments *arguments, struct pawl_diag *diag);
+/* The same for --namespace and PAWL_NAMESPACE, which the SDKs read too. */
+MUST_USE enum pawl_error namespace_variable_take(struct arguments *arguments,
+                                                 struct pawl_diag *diag);
 
 #endif

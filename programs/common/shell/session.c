@@ -11,6 +11,7 @@
 #include "client/lib/answer.h"
 #include "client/open.h"
 #include "programs/common/shell/context_files.h"
+#include "programs/common/shell/sdk_token.h"
 #include "proto/reasons/reasons.h"
 #include "runtime/log.h"
 
@@ -94,36 +95,24 @@ void warnings_flush(enum exit_code code)
     held.stream = NULL;
 }
 
-/* Returns whether PAWL_TOKEN is known to be a credential of the cluster. A token is a private key,
- * which never leaves this process, so it is safe to try at any cluster. */
-static bool accepts_token(const struct access *access, const char *nodes)
+static void namespace_print(const struct session *session)
 {
-    enum { ASK_MS = 3000 };
-    const char *token = getenv("PAWL_TOKEN");
-    uint8_t key[KEY_BYTES];
-    if (access->socket[0] != '\0' || !key_parse(bytes_string(token), key))
-        return false;
-    if (memcmp(key, access->line.secret, KEY_BYTES) == 0)
-        return true;
+    static bool is_printed; /* a command can open several sessions */
+    const struct arguments *arguments = session->arguments;
+    const bool is_named =
+        arguments->values[OPTION_NAMESPACE] != NULL && !arguments->has_namespace_from_variable;
+    if (!arguments->command->is_destructive || is_named || is_printed)
+        return;
+    is_printed = true;
 
-    char connection[CONNECTION_LINE_BYTES];
-    connection_line_show(&access->line, connection);
-    const struct pawl_options options = {
-        .size = sizeof options,
-        .connection = connection,
-        .secret = token,
-        .nodes = nodes == NULL && access->members[0] != '\0' ? access->members : nodes,
-        .name = "pawl",
-        .timeout_ms = ASK_MS};
-    struct pawl *pawl = NULL;
-    const bool is_accepted = handle_open_raw(&options, &pawl, NULL) == PAWL_OK &&
-                             pawl_whoami(pawl, NULL, NULL) == PAWL_OK;
-    pawl_close(pawl);
-    return is_accepted;
+    FILE *out = warning_stream(arguments);
+    fputs("namespace: ", out);
+    text_print(out, bytes_string(pawl_namespace(session->pawl)));
+    fputs(arguments->has_namespace_from_variable ? " (from PAWL_NAMESPACE)\n" : "\n", out);
 }
 
 /* The SDKs in this shell follow PAWL_URL, so the user may expect the same of a command. */
-static void other_cluster_warn(const struct arguments *arguments)
+static void other_cluster_warn(const struct session *session)
 {
     static bool is_checked; /* a command can open several sessions */
     if (bytes_string(getenv("PAWL_URL")).size == 0 || is_checked || log_is_json())
@@ -133,11 +122,12 @@ static void other_cluster_warn(const struct arguments *arguments)
     char path[ACCESS_PATH_BYTES];
     struct pawl_options options;
     struct access access;
-    if (session_options(arguments, path, &options, NULL) != PAWL_OK || options.connection != NULL ||
-        access_find(NULL, &access, NULL) != PAWL_OK || accepts_token(&access, options.nodes))
+    if (session_options(session->arguments, path, &options, NULL) != PAWL_OK ||
+        options.connection != NULL || access_find(NULL, &access, NULL) != PAWL_OK ||
+        sdk_token_is_accepted(session->pawl, &access, options.nodes))
         return;
 
-    FILE *out = warning_stream(arguments);
+    FILE *out = warning_stream(session->arguments);
     fputs("warning: PAWL_URL may name another cluster; this command ignores it, and uses ", out);
     if (bytes_string(getenv("PAWL_CONNECTION")).size > 0)
         fputs("PAWL_CONNECTION", out);
@@ -158,7 +148,8 @@ enum exit_code session_open(struct session *session, const struct arguments *arg
         handle_open(arguments, session->timeout_ms, &session->pawl, &session->diag);
     if (error == PAWL_OK) {
         names_follow(session->pawl);
-        other_cluster_warn(arguments);
+        other_cluster_warn(session);
+        namespace_print(session);
         probe_start(session);
         return EXIT_OK;
     }

@@ -22,6 +22,7 @@ static const struct {
     {REASON_CLUSTER_NOT_FORMED, NULL, join},
     {REASON_CLUSTER_PAUSED, NULL, resume_cluster},
     {REASON_COMPENSATION_HAS_OLD_INPUT, "canMove", "use pawl wf move --to TASK --input JSON"},
+    {REASON_DEADLINE_PASSED, NULL, "--renew-deadline continues, and restarts the whole timeout"},
     {REASON_DISK_FILLING, NULL, "pawl retention set changes the period"},
     {REASON_FORK_AFTER_QUARANTINE, NULL, earlier},
     {REASON_FORK_ID_IN_USE, NULL, "pass --id ID"},

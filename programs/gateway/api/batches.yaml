@@ -158,6 +158,9 @@ components:
           type: boolean
           description: With `migrate`, keep the approved values that `onMigrate` would change.
         changeApproved: {type: boolean, description: 'With `migrate`, change those values.'}
+        renewDeadline:
+          type: boolean
+          description: With `retry` or `skip`, also continue runs whose timeout has expired.
       example: {operation: retry, query: status = faulted and @finishedAt > 2h ago, rate: 10/s}
     Batch:
       type: object

@@ -223,6 +223,9 @@ components:
           description: >-
             With `accept`, store the answer for that check and expression in the run's version, and
             start a batch that continues the other runs that it has stopped.
+        renewDeadline: &renewDeadline
+          type: boolean
+          description: Continue although the workflow's timeout has expired, and restart it.
       example: {reason: the bank is back}
     SkipRequest:
       type: object
@@ -237,6 +240,7 @@ components:
           minLength: 1
           maxLength: 1024
           description: Discard the unconsumed signals of this type, and skip no task.
+        renewDeadline: *renewDeadline
       example: {output: {paid: true}, reason: paid by phone}
     SettleRequest:
       type: object
@@ -290,6 +294,7 @@ components:
         task: {<<: *task, minLength: 1, description: The name or path of the target task.}
         input: {description: The input of the target task.}
         <<: *common
+        renewDeadline: *renewDeadline
       example: {task: charge, dryRun: true}
     MigrateRequest:
       type: object

@@ -290,6 +290,7 @@ components:
         version: {type: string, description: Present at the start and the end of a run.}
         attributes: {$ref: '#/components/schemas/Attributes'}
         startedAt: {type: string, format: date-time, description: Present at the end of a run.}
+        startAt: {type: string, format: date-time, description: 'Likewise, if it was delayed.'}
         <<: *historyEvent
         valueOmitted: {type: boolean, description: The value did not fit; read the history.}
     FeedPage:

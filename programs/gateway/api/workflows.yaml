@@ -302,6 +302,12 @@ components:
           description: >-
             W3C baggage, such as `tenant=acme`, for the run's steps, function and children. The
             HTTP header of that name is ignored.
+        startAt:
+          type: string
+          format: date-time
+          description: >-
+            Delays the run's first task until this time, which needs `Z` or an offset. After a time
+            in the past, the run begins immediately.
       example: {definition: order, workflowId: order-17, input: {total: 20}}
     WorkflowResult:
       type: object
@@ -341,6 +347,7 @@ components:
         <<: *resultProperties
         existing: {type: boolean, description: '`use-existing` found an open workflow.'}
         queued: {type: boolean, description: 'The run had to wait for its workflow ID.'}
+        startAt: {type: string, format: date-time, description: The run had to wait until then.}
         error: {$ref: '#/components/schemas/WorkflowError', x-from: fault}
         replacedRun:
           type: string
@@ -436,6 +443,10 @@ components:
       properties:
         <<: *summary
         parentRun: {type: string, description: The run that started this child., x-from: parent}
+        startAt:
+          type: string
+          format: date-time
+          description: The time of a delayed start. `startedAt` is that of its request.
         queuedBehind: {type: string, description: 'The run ahead, while this run is queued.'}
         nextRun: {type: string, description: The run that is queued behind this run.}
         continuedAs: {type: string, description: The run as which a function has continued.}
@@ -614,7 +625,7 @@ components:
           type: string
           enum: [no-worker, workers-busy, workers-drained, workers-disconnected, dispatching,
                  step-running, limit, timer, event, retry, incident, paused, yielding,
-                 child-workflow, queued, run-limit,
+                 child-workflow, queued, run-limit, delayed,
                  compensation, failed, detached, human-task, draining,
                  unknown-outcomes]
           x-from: because
@@ -681,6 +692,12 @@ components:
           items: {type: string}
         runtimeChange: {$ref: '#/components/schemas/RuntimeChange'}
         doubt: {$ref: '#/components/schemas/Doubt'}
+        overdueSince:
+          type: string
+          format: date-time
+          description: >-
+            When the deadline of the workflow, or of its failed child, passed. `repairs` then omits
+            each retry, skip and move, and `choices` has them with `renewDeadline`.
     Doubt:
       type: object
       description: The facts of a `doubtful-value` incident.

@@ -9,6 +9,7 @@
 #include "programs/gateway/service/handlers.def"
 #include "proto/reasons/reasons.h"
 #include "proto/value/counted.h"
+#include "workflow/time/timestamp.h"
 
 enum { OK = 200, CREATED = 201, ACCEPTED = 202 };
 
@@ -179,6 +180,8 @@ static void started_pack(const struct request *request, struct bytes status, str
     pack_bool(out, value_map_is_true(started, BYTES_LITERAL("existing")));
     if (is_queued)
         member_copy(started, "queued", out);
+    if (member_of(started, "startAt").size > 0)
+        member_copy(started, "startAt", out);
     if (has_replaced)
         member_copy(started, "replacedRun", out);
     if (ending != NULL)
@@ -200,8 +203,9 @@ static void started_conclude(struct request *request, struct bytes status, struc
 /* Returns the status of an open run as its start left it. */
 static struct bytes open_status(struct bytes started)
 {
-    return value_map_is_true(started, BYTES_LITERAL("queued")) ? BYTES_LITERAL("waiting")
-                                                               : BYTES_LITERAL("running");
+    const bool waits = value_map_is_true(started, BYTES_LITERAL("queued")) ||
+                       member_of(started, "startAt").size > 0;
+    return waits ? BYTES_LITERAL("waiting") : BYTES_LITERAL("running");
 }
 
 static void started_stop_waiting(struct request *request)
@@ -291,6 +295,12 @@ void service_start(struct request *request)
     const struct bytes input = member_of(request->body, "input"), body = options_of(request, input);
     const struct bytes conflict = value_map_string(body, BYTES_LITERAL("onConflict"));
     const struct bytes reuse = value_map_string(body, BYTES_LITERAL("onReuse"));
+    uint64_t start_at_us = 0;
+    const char *time_problem =
+        member_of(body, "startAt").size > 0
+            ? timestamp_parse_instant(value_map_string(body, BYTES_LITERAL("startAt")),
+                                      &start_at_us)
+            : NULL;
     const struct pawl_start start = {
         .size = sizeof start,
         .definition = request_member_text(request, body, "definition"),
@@ -306,6 +316,7 @@ void service_start(struct request *request)
         .attributes_json = request_member_json(request, body, "attributes"),
         .priority = (uint32_t)request_member_integer(body, "priority", 0),
         .baggage = request_member_text(request, body, "baggage"),
+        .start_at_us = start_at_us,
         .traceparent = request_text(request, "traceparent")};
     request->state = ARENA_NEW(&request->arena, struct bytes);
     /* An older gateway derives another request ID from a timed key, but rejects the parameter. */
@@ -314,6 +325,8 @@ void service_start(struct request *request)
     request_next_call(request, &(struct call_options){.id_time_ms = key_time_ms});
     if (request->state == NULL)
         request_fail_with(request, &(struct problem){.error = PAWL_E_NO_MEMORY});
+    else if (time_problem != NULL)
+        request_fail(request, PAWL_E_INVALID, "startAt: %s; nothing was started", time_problem);
     else if (request_flag(request, "timedKey") ? key_time_ms == 0 : needs_flag)
         request_fail(
             request, PAWL_E_INVALID,

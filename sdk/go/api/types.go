@@ -305,6 +305,8 @@ type FeedEvent struct {
 	// Another attempt can help after this failure.
 	Retryable bool   `json:"retryable,omitempty"`
 	Run       string `json:"run,omitempty"`
+	// Likewise, if it was delayed.
+	StartAt *time.Time `json:"startAt,omitempty"`
 	// Present at the end of a run.
 	StartedAt *time.Time `json:"startedAt,omitempty"`
 	Step      int64      `json:"step,omitempty"`
@@ -708,6 +710,8 @@ type MoveRequest struct {
 	Input any `json:"input,omitempty"`
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
+	// Continue although the workflow's timeout has expired, and restart it.
+	RenewDeadline bool `json:"renewDeadline,omitempty"`
 	// The name or path of the target task.
 	Task string `json:"task"`
 	// A "visit" from "why". The answer is 409 if the run has moved on since.
@@ -918,6 +922,8 @@ type RetryRequest struct {
 	NewKey bool `json:"newKey,omitempty"`
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
+	// Continue although the workflow's timeout has expired, and restart it.
+	RenewDeadline bool `json:"renewDeadline,omitempty"`
 	// Accept that a new child workflow repeats work that the old one did and that was not
 	// compensated, under new idempotency keys. In a retry, also accept that a step is sent again
 	// although its service accepted it, or although it may run at most once.
@@ -1081,6 +1087,8 @@ type SkipRequest struct {
 	Output any `json:"output,omitempty"`
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
+	// Continue although the workflow's timeout has expired, and restart it.
+	RenewDeadline bool `json:"renewDeadline,omitempty"`
 	// Discard the unconsumed signals of this type, and skip no task.
 	Signals string `json:"signals,omitempty"`
 	// The name or path of the task, if the workflow is at several tasks. Append the index to
@@ -1108,6 +1116,9 @@ type StartRequest struct {
 	OnReuse string `json:"onReuse,omitempty"`
 	// The priority of the steps; 1 is first (default: the definition's, or 3).
 	Priority int64 `json:"priority,omitempty"`
+	// Delays the run's first task until this time, which needs "Z" or an offset. After a time in
+	// the past, the run begins immediately.
+	StartAt *time.Time `json:"startAt,omitempty"`
 	// Default: the latest release.
 	Version string `json:"version,omitempty"`
 	// Default: generated.
@@ -1126,10 +1137,12 @@ type StartedWorkflow struct {
 	// The run had to wait for its workflow ID.
 	Queued bool `json:"queued,omitempty"`
 	// The failed run that had the workflow ID, and can no longer be retried.
-	ReplacedRun string         `json:"replacedRun,omitempty"`
-	Run         string         `json:"run"`
-	Status      WorkflowStatus `json:"status"`
-	WorkflowID  string         `json:"workflowId"`
+	ReplacedRun string `json:"replacedRun,omitempty"`
+	Run         string `json:"run"`
+	// The run had to wait until then.
+	StartAt    *time.Time     `json:"startAt,omitempty"`
+	Status     WorkflowStatus `json:"status"`
+	WorkflowID string         `json:"workflowId"`
 }
 
 // TaskMap is a schema of the HTTP API. Maps a task to its name or path in the target version.
@@ -1209,8 +1222,11 @@ type Wait struct {
 	// The reason as a sentence.
 	Message string `json:"message"`
 	// With "choices", the other facts of the message.
-	Notes                []string `json:"notes,omitempty"`
-	PendingCompensations int64    `json:"pendingCompensations,omitempty"`
+	Notes []string `json:"notes,omitempty"`
+	// When the deadline of the workflow, or of its failed child, passed. "repairs" then omits each
+	// retry, skip and move, and "choices" has them with "renewDeadline".
+	OverdueSince         *time.Time `json:"overdueSince,omitempty"`
+	PendingCompensations int64      `json:"pendingCompensations,omitempty"`
 	// The latest progress value of a running step's handler.
 	Progress json.RawMessage `json:"progress,omitempty"`
 	Reason   string          `json:"reason"`
@@ -1305,7 +1321,9 @@ type Workflow struct {
 	QueuedBehind string          `json:"queuedBehind,omitempty"`
 	Request      *RequestDetails `json:"request,omitempty"`
 	Run          string          `json:"run"`
-	StartedAt    *time.Time      `json:"startedAt"`
+	// The time of a delayed start. "startedAt" is that of its request.
+	StartAt   *time.Time `json:"startAt,omitempty"`
+	StartedAt *time.Time `json:"startedAt"`
 	// What a function exposes.
 	State  json.RawMessage `json:"state,omitempty"`
 	Status WorkflowStatus  `json:"status"`

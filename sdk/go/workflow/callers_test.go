@@ -153,3 +153,12 @@ func TestAFunctionRejectsAndFailsWithData(t *testing.T) {
 		equal(t, fmt.Sprint(i, " true true false"), i, dataOf(err))
 	}
 }
+
+func TestASandboxDelaysAStart(t *testing.T) {
+	box := workflowtest.New(t, newWorker(pawl.WorkerOptions{}, subject,
+		func(ctx *workflow.Context) (any, error) { return ctx.Now().UTC().Format(time.DateTime), nil }))
+
+	at := box.Now().Add(48 * time.Hour).In(time.FixedZone("", 5*3600))
+	output, err := workflowtest.StartAt(box, subject, "w", workflow.None{}, at).Result()
+	equal(t, "2026-01-03 00:00:00 <nil>", output, err)
+}

@@ -26,6 +26,7 @@ import { invalid, PawlError, statedFacts, type StepError } from './errors.js';
 import { explained } from './explanation.js';
 import { Feed, type FeedOptions } from './feed.js';
 import { download, type FileReference, upload, type UploadOptions } from './files.js';
+import { type StartAtOption, writeStartAt } from './instant.js';
 import type { Platform } from './platform.js';
 import { ScheduleHandle } from './schedule.js';
 import { type Check, checkedOutput } from './shapes.js';
@@ -55,8 +56,9 @@ export interface BaseClientOptions extends BaseConnectionOptions {
 
 export interface StartOptions
   extends
-    Omit<Schemas['StartRequest'], 'definition' | 'workflowId' | 'baggage'>,
+    Omit<Schemas['StartRequest'], 'definition' | 'workflowId' | 'baggage' | 'startAt'>,
     BaggageOption,
+    StartAtOption,
     WriteOptions {
   /** The workflow ID. Default: generated. */
   id?: string | undefined;
@@ -321,6 +323,7 @@ export class BaseClient {
   ): Promise<Schemas['StartedWorkflow']> {
     const { signal, idempotencyKey, traceparent, id, ...members } = options;
     const baggage = writeBaggage(options.baggage);
+    const startAt = writeStartAt(options.startAt);
     const name = typeof definition === 'object' ? definition?.name : definition;
     if (typeof options === 'number' || typeof options === 'boolean') {
       // Other misplaced inputs have members, which the gateway rejects.
@@ -330,7 +333,7 @@ export class BaseClient {
     }
 
     const send = (version: string | undefined): Promise<Schemas['StartedWorkflow']> => {
-      const body = { definition: name, workflowId: id, ...members, version, baggage };
+      const body = { definition: name, workflowId: id, ...members, version, baggage, startAt };
       const call = { signal, idempotencyKey, traceparent, body, waitS };
       return this.#caller.call(waitS ? EXECUTE : START, 'workflows', call);
     };

@@ -205,3 +205,20 @@ test.each([
   const ended = await handle.result().catch((error) => error);
   expect([ended.summary, ended.data, ended.problem.dataOmitted]).toEqual(['no', data, isOmitted]);
 });
+
+test('a sandbox delays a start', async () => {
+  const flow = workflow('flow', '1.0.0', () => Promise.resolve(null));
+  const box = new Sandbox({ workflows: [flow] });
+  onTestFinished(() => box.close());
+  const at = new Date('2026-01-03T00:00:00Z');
+
+  await (await box.start(flow, undefined, { startAt: at })).result();
+  expect(box.now).toEqual(at);
+  const instant = { epochMilliseconds: at.getTime() + 1000 };
+  await (await box.start(flow, undefined, { startAt: instant })).result();
+  expect(box.now.getTime()).toBe(instant.epochMilliseconds);
+
+  for (const startAt of [new Date('no date'), '2026-01-04T09:00', null] as never[]) {
+    await expect(box.start(flow, undefined, { startAt })).rejects.toThrow('startAt must be');
+  }
+});

@@ -224,7 +224,7 @@ static union body other_body_of(enum request_kind kind, struct id128 run)
         return (union body){.publish = {.namespace_name = space, .event = event_value}};
     if (schema == &schema_workers)
         return (union body){.workers = {.namespace_name = space, .worker = one}};
-    if (kind == REQUEST_START || kind == REQUEST_SUBMIT)
+    if (schema == &schema_start)
         return (union body){.start = {.namespace_name = space, .definition = one}};
     if (kind == REQUEST_REPORT)
         return (union body){.report = {.run = run, .step = 1, .outcome = REPORT_COMPLETED}};

@@ -34,6 +34,29 @@ def test_pawl_url_of_another_cluster(test):
     test.environment['PAWL_CONNECTION'] = path
     assert f'PAWL_CONNECTION ({node.client})' in warning(foreign)
 
+    test.environment['PAWL_CONNECTION'] = str(node.socket)
+    assert warning(workers) == '' and f'PAWL_CONNECTION ({node.socket})' in warning(foreign)
+    test.environment['PAWL_TOKEN_FILE'] = test.write('token', f'{workers}\n')
+    assert warning('') == ''
+
+
+@pytest.mark.shared
+def test_the_namespace_of_a_command(test):
+    test.use_node()
+    other = f'{test.namespace}-other'
+    test.environment['PAWL_NAMESPACE'] = other
+    test.deploy(JOB)
+    test.pawl_ok('def', 'deploy', '-', stdin=JOB.replace('default,', f'{other},', 1))
+    assert test.pawl_ok('wf', 'start', 'job', '--id', 'a').err == ''
+    for name in 'ab':
+        test.pawl_ok('wf', 'start', 'job', '--id', name, namespace=test.namespace)
+
+    assert test.pawl_ok('wf', 'cancel', 'a').err == f'namespace: {other} (from PAWL_NAMESPACE)\n'
+    assert json.loads(test.pawl('wf', 'cancel', 'b', '-o', 'json').err)
+    assert test.pawl_ok('wf', 'terminate', 'a', namespace=test.namespace).err == ''
+    test.environment['PAWL_NAMESPACE'] = ''
+    assert test.pawl_ok('wf', 'terminate', 'b').err == f'namespace: {test.namespace}\n'
+
 
 @pytest.mark.shared
 @pytest.mark.parametrize(('command', 'settings'), [

@@ -1,11 +1,24 @@
-/* Queues bursts of starts for a few workflow IDs, from several clients. An operator cancels,
- * terminates, retries and deletes some of the runs. check/engine/id_queues.h checks the order. */
+/* Queues bursts of starts for a few workflow IDs, from several clients, and delays some of them. An
+ * operator cancels, terminates, retries and deletes some of the runs. check/engine/id_queues.h
+ * checks the order and the times. */
 #include <stdio.h>
 
 #include "proto/value/value.h"
 #include "tests/sim/actors/workload.h"
+#include "tests/sim/world/host_clock.h"
 
 enum { ID_COUNT = 3, PLAIN_DEFINITIONS = 9, GAP_US_MAX = 700000, ACT_US_MAX = 2000000 };
+
+void intent_draw_delay(struct intent *intent, struct random *random)
+{
+    enum { PAST_US_MAX = 500000, DELAY_US_MAX = 3000000 };
+
+    /* The request ID selects a stream of its own, so the other draws of a seed stay as they are. */
+    struct random own = random_fork(random, be64_get(intent->request.byte + 8));
+    const uint64_t earliest_us = SIM_WALL_ORIGIN_US + intent->at_us - PAST_US_MAX;
+    intent->start_at_us =
+        random_chance(&own, 300000) ? earliest_us + random_below(&own, DELAY_US_MAX) : 0;
+}
 
 static void add_operation(struct workload *workload, struct random *random, struct intent intent)
 {
@@ -36,6 +49,7 @@ static void add_burst(struct workload *workload, struct random *random, const st
         intent.on_conflict = random_chance(random, 850000)
                                  ? ON_CONFLICT_QUEUE
                                  : (uint8_t)random_below(random, ON_CONFLICT_QUEUE);
+        intent_draw_delay(&intent, random);
         *intent_add(workload) = intent;
         if (random_chance(random, 200000)) { /* another client repeats the request */
             intent.starter = (intent.starter + 1) % plan->starter_count;

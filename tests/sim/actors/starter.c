@@ -86,7 +86,8 @@ static void answer(void *self, const struct client_output *answer)
     const uint64_t number = actor_answered(host, answer);
     struct intent *intent = &sim->workload.intents[number];
     /* A young cluster has not heard yet what each of its nodes knows. */
-    const bool is_young = (intent->kind == REQUEST_DEPLOY || intent->kind == REQUEST_QUOTA) &&
+    const bool is_young = (intent->kind == REQUEST_DEPLOY || intent->kind == REQUEST_QUOTA ||
+                           intent->start_at_us != 0) &&
                           answer->error == PAWL_E_VERSION;
     /* Where the cluster was set back, a narrow quota may have been the last to be set. */
     const bool gives_up = answer->error == PAWL_E_QUOTA && sim->is_healing;

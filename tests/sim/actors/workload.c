@@ -649,6 +649,7 @@ void workload_encode(const struct intent *intent, struct buffer *out)
         .on_conflict = intent->on_conflict,
         .priority = intent->priority,
         .attributes = buffer_bytes(&attributes),
+        .start_at_us = intent->start_at_us,
     };
     codec_encode(&schema_start, &start, out);
     buffer_done(&attributes);

@@ -20,6 +20,7 @@ struct intent {
     uint64_t at_us;
     uint8_t on_conflict;
     uint8_t priority;
+    uint64_t start_at_us; /* of a delayed start, by the wall clock; else 0 */
     enum control_act act; /* of a control */
     size_t after;         /* asked once this intent is done, counted from 1; 0: at its time */
     int32_t input;
@@ -91,6 +92,8 @@ void workload_add_batch_loops(struct workload *workload, const struct random *ro
 /* queued_starts.c */
 void workload_add_queued_starts(struct workload *workload, const struct random *root,
                                 const struct plan *plan);
+/* The same file: draws whether a start is delayed, and until when. That may be in the past. */
+void intent_draw_delay(struct intent *intent, struct random *random);
 /* Passes the run in the answer to a start to the control that follows the start. */
 void workload_note_run(struct workload *workload, size_t number, struct bytes answer);
 /* signals.c */

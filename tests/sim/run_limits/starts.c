@@ -60,6 +60,7 @@ static void burst_add(struct workload *workload, struct random *random, const st
         intent.input = (int32_t)random_below(random, METERED_TEAMS);
         intent.request = random_id(random);
         snprintf(intent.workflow_id, sizeof intent.workflow_id, "metered-%u-%u", burst, i);
+        intent_draw_delay(&intent, random);
         intent_add_next(workload, random, &intent);
         commands_add(workload, random, intent);
     }

@@ -131,7 +131,8 @@ static void the_repair_of_a_run_that_has_failed_among_children(void **state)
     driver_advance_ms(60000);
     assert_json(driver_show("w", ".status"), "'faulted'");
 
-    assert_few_rounds(control_of((struct msg_control){.act = CONTROL_RETRY}));
+    assert_few_rounds(
+        control_of((struct msg_control){.act = CONTROL_RETRY, .continues_overdue = true}));
     assert_few_rounds(control_of((struct msg_control){.act = CONTROL_CANCEL}));
 }
 

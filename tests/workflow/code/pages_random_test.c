@@ -136,7 +136,7 @@ static void operate(struct player *player, bool may_end)
     static const uint8_t acts[] = {CONTROL_RETRY,  CONTROL_SKIP,    CONTROL_PAUSE,
                                    CONTROL_CANCEL, CONTROL_GIVE_UP, CONTROL_TERMINATE};
     const uint8_t act = player->row.is_held ? CONTROL_RESUME : acts[draw(player, may_end ? 6 : 3)];
-    struct msg_control asked = {.act = act};
+    struct msg_control asked = {.act = act, .continues_overdue = true};
 
     const struct token_row *tokens = player->row.tokens.elements;
     const bool resolves = act == CONTROL_RETRY || act == CONTROL_SKIP || act == CONTROL_GIVE_UP;

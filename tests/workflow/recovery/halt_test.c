@@ -207,7 +207,7 @@ static void test_an_uncaught_timeout_is_postponed_during_an_incident(void **stat
     step_fail("/a/", 400);
     driver_advance_ms(10000);
     INCIDENTS("fault");
-    ACCEPTED(CONTROL_RETRY);
+    ACCEPTED(CONTROL_RETRY, .continues_overdue = true);
     step_complete("/a/");
     STATUS("completed");
 }

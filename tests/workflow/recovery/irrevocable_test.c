@@ -659,7 +659,7 @@ static void test_a_run_that_fails_past_the_point_is_listed(void **state)
     STATUS("faulted");
     SHOWS(UNFINISHED, is_timeout ? "[\"/do/3/invoice\"]" : "[\"/do/2/check\"]");
 
-    ACCEPTED(CONTROL_RETRY);
+    ACCEPTED(CONTROL_RETRY, .continues_overdue = is_timeout);
     SHOWS(".unknownOutcomes", "null");
 }
 

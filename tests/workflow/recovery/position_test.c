@@ -495,7 +495,7 @@ static void test_a_timeout_at_any_depth_restarts(void **state)
     step_fail("/a/", 400);
     driver_advance_ms(60000);
 
-    ACCEPTED(CONTROL_RETRY);
+    ACCEPTED(CONTROL_RETRY, .continues_overdue = steps_position(state) == 0);
     DISPATCHED("a");
     assert_times_out();
 }

@@ -276,7 +276,8 @@ static struct bytes workflow_id_of(const struct line *line)
 }
 
 /* ACT ID [JSON of the output, or {"variables":, "input":, "map":}] [task=T] [version=V] [id=NEW]
- * [incident=N] [run=K, in the place of ID] [reason=R] [dry] [no-history: nothing is recovered] */
+ * [incident=N] [run=K, in the place of ID] [reason=R] [dry] [no-history: nothing is recovered]
+ * [renew-deadline] */
 static bool do_control(struct film *film, const struct line *line)
 {
     static const char *const acts[] = {"cancel", "terminate", "pause", "resume",  "retry", "skip",
@@ -303,6 +304,7 @@ static bool do_control(struct film *film, const struct line *line)
                     .version = arena_copy(&film->lasting, bytes_string(option(line, "version"))),
                     .new_id = arena_copy(&film->lasting, bytes_string(option(line, "id"))),
                     .accepts_doubt = has_word(line, "accept"),
+                    .continues_overdue = has_word(line, "renew-deadline"),
                     .is_dry_run = has_word(line, "dry")}};
     if (option(line, "incident") != NULL)
         film->last.control.incident = (uint32_t)strtoul(option(line, "incident"), NULL, 10);

@@ -28,6 +28,7 @@ static void controlled_follow(struct play *play, const struct msg_control *contr
 static void control_fill(struct play *play, struct msg_control *control)
 {
     static const char *const tasks[] = {"t0", "t1", "t2", "t3"};
+    control->continues_overdue = true;
     if (control->act == CONTROL_MOVE)
         control->task = bytes_string(tasks[play_draw(play, 4)]);
     if (control->act == CONTROL_MIGRATE)
@@ -95,6 +96,7 @@ void play_accept(struct play *play)
                               .request = world_id(++play->request_last),
                               .control = {.namespace_name = BYTES_LITERAL("test"),
                                           .act = CONTROL_RETRY,
+                                          .continues_overdue = true,
                                           .accepts_doubt = true,
                                           .accepts_always = play_draw(play, 8) == 0}};
     if (!play_run_choose(play, &command.control.run))
@@ -147,6 +149,7 @@ void play_repair(struct play *play)
             .control = {.namespace_name = BYTES_LITERAL("test"),
                         .run = run,
                         .act = i == 0 ? CONTROL_SET : CONTROL_RETRY,
+                        .continues_overdue = true,
                         .input = i == 0 ? play_value(play, 3) : bytes_of(NULL, 0)}};
         control_ask(play, &command);
     }

@@ -77,6 +77,8 @@ static struct obstacle obstacle_of(const struct run_row *row)
     if (row->is_held)
         return (struct obstacle){REASON(RUN_PAUSED),
                                  "the function takes no turn until the run is resumed"};
+    if (row->is_delayed)
+        return (struct obstacle){REASON(RUN_QUEUED), "the run is waiting for its start time"};
     if (run_is_queued(row))
         return (struct obstacle){REASON(RUN_QUEUED), "the run is waiting for its workflow ID"};
     if (run_awaits_slot(row))

@@ -7,7 +7,7 @@
 
 /* The event that a branch waits for. The values are not stored, and their order means nothing. */
 enum branch_tag {
-    BRANCH_QUEUED,    /* its workflow ID */
+    BRANCH_QUEUED,    /* its start time, its workflow ID or a slot */
     BRANCH_PARKED,    /* a later decision or the end of a pause, with its next move stored */
     BRANCH_CALLING,   /* the result of its step */
     BRANCH_SLEEPING,  /* the timer of a `wait` */

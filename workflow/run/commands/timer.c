@@ -16,6 +16,7 @@
 #include "workflow/run/paging/page_in.h"
 #include "workflow/run/repair/parked.h"
 #include "workflow/run/slots/slots.h"
+#include "workflow/run/throttle/delay.h"
 #include "workflow/run/throttle/id_queue.h"
 #include "workflow/run/throttle/verdict.h"
 
@@ -59,6 +60,8 @@ static enum pawl_error run_timer(struct decide *decide, struct run *run, uint32_
         return wf_events_look(decide, run);
     if (number == DEQUEUE_TIMER_NUMBER)
         return wf_id_queue_release(decide, run);
+    if (number == DELAY_TIMER_NUMBER)
+        return wf_delay_fire(decide, run);
     TRY(wf_page_in_timer(decide, run, number));
     for (struct token *token = run->tokens; token != NULL && !is_found; token = token->next) {
         if (token->row.timer == number)

@@ -35,6 +35,7 @@
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/run/throttle/id_queue.h"
+#include "workflow/run/warnings/overdue.h"
 #include "workflow/time/time.h"
 
 static const struct act {
@@ -426,6 +427,7 @@ static enum pawl_error given_pack(struct decide *decide, const struct run *run,
     pack_optional_value(out, "recovered", wf_recovered(decide));
     pack_optional_flag(out, "renewCompensations", control->renews_compensations);
     pack_optional_flag(out, "renewDeadlines", control->renews_deadlines);
+    pack_optional_flag(out, "renewDeadline", control->continues_overdue);
     pack_optional_flag(out, "keepApproved", control->keeps_approved);
     pack_optional_flag(out, "changeApproved", control->changes_approved);
     pack_optional_flag(out, "newKey", control->renews_key);
@@ -544,6 +546,7 @@ enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
     TRY(question_check(decide, run));
     TRY(wf_quota_given(decide, run->row.namespace_name));
     const bool had_fault = wf_has_fault(run);
+    const uint64_t overdue_us = wf_overdue_us(&run->row, run->definition);
     TRY(given_pack(decide, run, &event.value));
     if (goes_on && control->act == CONTROL_CANCEL)
         TRY(wf_run_rename(decide, run, &event.value));
@@ -553,6 +556,7 @@ enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
         return refuse_again(decide, run);
     if (control->act == CONTROL_MIGRATE && wf_has_fault(run) && !had_fault)
         return wf_refuse_fault(decide, "the run would fail immediately under that version");
+    TRY(wf_overdue_check(decide, overdue_us)); /* last, because a renewal cures only this */
     if (goes_on && control->act != CONTROL_CANCEL && run_status_is_open(run->row.status))
         TRY(wf_quota_reopen(decide, run->row.namespace_name));
     return wf_run_finish(decide, run);

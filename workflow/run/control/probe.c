@@ -24,7 +24,8 @@ enum pawl_error wf_control_probe(struct engine *engine, const struct changes *ro
                                  struct control_probe *probe_out)
 {
     struct dispatch *no_workers = dispatch_new();
-    const struct command command = {.kind = CMD_CONTROL, .control = *control};
+    struct command command = {.kind = CMD_CONTROL, .control = *control};
+    command.control.continues_overdue = true; /* a query has no clock, so `why` adds that later */
     struct command_context context = {
         .index = INT64_MAX, .level = level, .dispatch = no_workers, .arena = rows->arena};
     struct decision decision = {.answer = value_null, .draft = {.arena = rows->arena}};

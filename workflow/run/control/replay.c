@@ -446,9 +446,12 @@ static enum pawl_error start_again(struct replay *replay, const struct lived *li
     const struct journal_event *event = lived->event;
     replay->command = *start;
     replay->command.start.input = lived->event->value;
+    const bool was_queued = event + 1 < lived->record_end && event[1].kind == EV_WORKFLOW_QUEUED;
+    if (was_queued)
+        replay->run->row.start_at_us = event[1].due_us;
     TRY(wf_run_enter(replay->decide, replay->run));
     TRY(wf_start_holds_recall(replay->decide, replay->run));
-    if (event + 1 < lived->record_end && event[1].kind == EV_WORKFLOW_QUEUED) {
+    if (was_queued) {
         TRY(wf_id_queue_hold(replay->decide, replay->run));
         event++;
     }

@@ -71,7 +71,7 @@ static enum pawl_error record_announce(struct decide *decide, const struct run *
                                        .definition = run->row.definition,
                                        .events = events,
                                        .time_us = decide->context->now_us,
-                                       .started_us = run->row.started_us,
+                                       .started_us = run_due_us(&run->row, run->row.started_us),
                                        .queued_us = run->queued_us};
     decide->decision->records = record;
     return PAWL_OK;

@@ -100,6 +100,10 @@ static uint32_t content_of(const struct command *command, bool is_by_meaning)
             command->schedule.definition, command->schedule.act, command->schedule.settings);
     else
         return 0;
+    if (command->kind == CMD_START && command->start.start_at_us != 0) {
+        be64_put(room, command->start.start_at_us);
+        sum = wf_sum(sum, bytes_of(room, sizeof room));
+    }
     if (command->kind == CMD_PUBLISH && command->publish.visit.size > 0)
         sum = wf_sum(sum, command->publish.visit);
     if (command->kind == CMD_PUBLISH && command->publish.wants_reply)

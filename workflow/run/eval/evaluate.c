@@ -140,7 +140,7 @@ static enum pawl_error workflow_variable(struct decide *decide, struct run *run,
     pack_text(buffer, "input");
     const size_t input_at = buffer->size;
     pack_text(buffer, "startedAt");
-    time_descriptor_pack(self->started_us, buffer);
+    time_descriptor_pack(run_due_us(&run->row, self->started_us), buffer);
     if (buffer->is_failed)
         return PAWL_E_NO_MEMORY;
 

@@ -1,6 +1,7 @@
 #include "workflow/run/eval/run.h"
 
 #include "proto/codec/codec_delta.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/code/pages.h"
@@ -432,8 +433,16 @@ enum pawl_error wf_incident_resolve(struct decide *decide, struct run *run, stru
                            false);
 }
 
+void wf_deadline_keep(const struct decide *decide, struct run *run, const struct token *token)
+{
+    if (token->frame_count > 0 && token->frames[0].timeout_us != 0 &&
+        decide->context->level >= LEVEL_OVERDUE_RUNS)
+        run->row.stopped_deadline_us = token->frames[0].timeout_us;
+}
+
 enum pawl_error wf_timeouts_stop(struct decide *decide, struct run *run, struct token *token)
 {
+    wf_deadline_keep(decide, run, token);
     for (uint32_t i = 0; i < token->frame_count; i++)
         TRY(wf_frame_timers_clear(decide, run, &token->frames[i]));
     for (struct token *other = run->tokens; other != NULL; other = other->next)

@@ -129,6 +129,8 @@ MUST_USE enum pawl_error wf_header_put(struct decide *decide, struct id128 id, s
 /* Clears the timeouts of the tasks around the token, for every token inside them. */
 MUST_USE enum pawl_error wf_timeouts_stop(struct decide *decide, struct run *run,
                                           struct token *token);
+/* Keeps the due time of the workflow's timeout, which is about to be cleared. */
+void wf_deadline_keep(const struct decide *decide, struct run *run, const struct token *token);
 /* An incident stops the token until a person has resolved it; the timeouts around it count no more.
  * Other tokens go on. */
 MUST_USE enum pawl_error wf_run_pause(struct decide *decide, struct run *run, struct token *token,

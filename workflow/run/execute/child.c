@@ -35,6 +35,7 @@
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/storage/unknown.h"
+#include "workflow/run/warnings/overdue.h"
 
 /* ---- errands on their way ---- */
 
@@ -531,6 +532,8 @@ enum pawl_error wf_child_send(struct decide *decide, struct run *run, const stru
     errand.type = step->type;
     errand.repeats = errand.kind == ERRAND_RETRY &&
                      (step->may_repeat_child || wf_accepts_repetition(decide->command));
+    if (errand.kind == ERRAND_RETRY)
+        TRY(wf_child_overdue_check(decide, run, step));
     if (errand.kind == ERRAND_START) {
         errand.child_id = chosen_id(run, token);
         errand.value = step->arguments;

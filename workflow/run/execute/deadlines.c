@@ -73,6 +73,8 @@ static enum pawl_error frame_restart(struct decide *decide, struct run *run,
             if (wf_is_in_scope(other, token, depth + 1))
                 other->frames[depth].started_us = decide->begun_us;
         frame->held_ms = 0;
+        if (depth == 0)
+            run->row.stopped_deadline_us = 0;
         TRY(timer_restart(decide, run, token, frame, TIMER_TIMEOUT));
     }
 

@@ -23,6 +23,7 @@
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
+#include "workflow/run/throttle/delay.h"
 #include "workflow/run/throttle/id_queue.h"
 
 #define DRAIN_US ((uint64_t)600000000) /* for a step without any timeout */
@@ -33,6 +34,7 @@ enum pawl_error wf_token_continue(struct decide *decide, struct run *run, struct
 
     switch (state.tag) {
     case BRANCH_QUEUED:
+        TRY(wf_delay_resume(decide, run));
         return wf_id_queue_resume(decide, run);
     case BRANCH_CALLING:
         return state.is_held ? wf_step_repeat(decide, run, token) : PAWL_OK;

@@ -25,6 +25,7 @@
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/throttle/delay.h"
 #include "workflow/run/throttle/id_queue.h"
 
 enum { ENDING_FUEL = EXPRESSION_FUEL / 4 }; /* at least, to note how to undo a step */
@@ -327,6 +328,7 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
     if (has_unknown)
         event.detail = BYTES_LITERAL(DETAIL_UNKNOWN_OUTCOMES);
     TRY(wf_journal(decide, run, &event));
+    TRY(wf_delay_drop(decide, run));
     TRY(wf_id_queue_leave(decide, run));
     if (run->row.slot.count > 0)
         TRY(wf_slot_leave(decide, run));

@@ -45,6 +45,8 @@ enum pawl_error wf_limits_renew(struct decide *decide, struct run *run, const st
     frame->timeout_us = frame->attempt_us = 0;
     frame->started_us = decide->begun_us;
     frame->held_ms = 0;
+    if (frame->task == 0)
+        run->row.stopped_deadline_us = 0;
     if (is_migrated && is_told && !task->is_part) {
         TRY(wf_limit_task(decide, run, token, frame));
     } else if (before_us != 0) {

@@ -292,6 +292,8 @@ static enum pawl_error limit_replace(struct decide *decide, struct run *run, str
     const uint64_t before_us = *own_us;
     if (kind == ERROR_OF_TASK)
         return PAWL_OK;
+    if (depth == 0)
+        wf_deadline_keep(decide, run, token);
     TRY(wf_timer_clear(decide, run, own_us,
                        kind == ERROR_OF_ATTEMPT ? &frame->attempt_timer : &frame->timeout_timer));
     *own_us = *due_us;

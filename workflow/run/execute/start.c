@@ -27,8 +27,10 @@
 #include "workflow/run/repetition/caught.h"
 #include "workflow/run/slots/slots.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/throttle/delay.h"
 #include "workflow/run/throttle/id_queue.h"
 #include "workflow/run/warnings/held_start.h"
+#include "workflow/time/time.h"
 
 static const struct msg_start *start_of(const struct decide *decide)
 {
@@ -41,6 +43,7 @@ struct target {
     struct id128 before;   /* the newest run of the id; none: there is none */
     struct id128 id;       /* of the new run; none: it is drawn now */
     bool is_queued;        /* the new run waits until that one has finished */
+    uint64_t start_at_us;  /* it waits until then; 0: it is not delayed */
     uint8_t before_status; /* enum run_status */
     bool may_inherit;      /* that one has failed, and still has signals */
     bool is_unnamed;       /* the request serves as workflow id, and nothing else names it */
@@ -92,6 +95,7 @@ static enum pawl_error start_check(struct decide *decide)
             decide, PAWL_E_LIMIT,
             REASON_WITH(decide->arena, VALUE_TOO_LARGE, named_number("limit", VALUE_BYTES_MAX)),
             "an input can have at most %zu bytes", VALUE_BYTES_MAX);
+    TRY(wf_delay_check(decide, start->start_at_us));
     return wf_baggage_check(decide, start->baggage);
 }
 
@@ -152,7 +156,10 @@ static enum pawl_error answer_make(struct decide *decide, const struct request_r
                                    struct bytes workflow_id)
 {
     size_t begin = decide->scratch->size;
-    answer_pairs_pack(decide->scratch, request, workflow_id, request->is_queued);
+    const bool is_delayed = request->start_at_us != 0;
+    answer_pairs_pack(decide->scratch, request, workflow_id, request->is_queued + is_delayed);
+    if (is_delayed)
+        time_pair_pack(decide->scratch, "startAt", request->start_at_us);
     if (request->is_queued) {
         pack_text(decide->scratch, "queued");
         pack_bool(decide->scratch, true);
@@ -167,7 +174,8 @@ static enum pawl_error answer_keep(struct decide *decide, struct id128 run,
     struct request_row request = {.run = run,
                                   .workflow_id = start_of(decide)->workflow_id,
                                   .is_existing = is_existing,
-                                  .is_queued = target->is_queued};
+                                  .is_queued = target->is_queued,
+                                  .start_at_us = target->start_at_us};
     if (target->is_unnamed)
         request.namespace_name = target->namespace_name;
     if (target->before_status == RUN_FAULTED)
@@ -646,12 +654,16 @@ static enum pawl_error start_decide(struct decide *decide, bool is_triggered)
     TRY(version_find(decide, &target));
     TRY(run_make(decide, &target, &run));
     run.has_caller |= is_triggered;
+    TRY(wf_delay_begin(decide, &run, start_of(decide)->start_at_us));
+    target.start_at_us = run.row.start_at_us;
     TRY(answer_keep(decide, run.id, &target, false));
     if (!target.is_queued)
         TRY(run_name(decide, &target, &run));
     TRY(wf_run_enter(decide, &run));
     if (target.is_queued)
         TRY(wf_id_queue_append(decide, &run));
+    else if (run.row.is_delayed)
+        TRY(wf_id_queue_hold(decide, &run));
     TRY(wf_slot_claim(decide, &run));
     if (target.may_inherit)
         TRY(wf_initial_signals_inherit(decide, target.before, &run));

@@ -13,6 +13,7 @@
 #include "workflow/run/repair/link.h"
 #include "workflow/run/storage/unknown.h"
 #include "workflow/run/warnings/fallback.h"
+#include "workflow/run/warnings/overdue.h"
 
 static bool is_unattended(const struct token *token)
 {
@@ -25,10 +26,15 @@ static bool is_overdue(const struct decide *decide, const struct task_frame *fra
 }
 
 /* Returns whether the token has stopped at its step, and no block around it has timed out. */
-static bool has_stopped_at_step(const struct decide *decide, const struct token *token)
+static bool has_stopped_at_step(const struct decide *decide, const struct run *run,
+                                const struct token *token)
 {
     if (!is_unattended(token) || wf_token_state(token).tag != BRANCH_FAILED ||
         step_state_of(&token->row.awaited) != STEP_SHELVED)
+        return false;
+
+    const uint64_t overdue_us = wf_overdue_us(&run->row, run->definition);
+    if (overdue_us != 0 && overdue_us <= decide->context->now_us)
         return false;
 
     for (uint32_t i = 0; i + 1 < token->frame_count; i++)
@@ -58,7 +64,7 @@ static enum pawl_error unbegun_retry(struct decide *decide, struct run *run,
                                      const struct token *token, const struct step_row *step)
 {
     const bool is_only_doubt = step_state_of(step) == STEP_ABANDONED || step->was_declined;
-    if (!is_only_doubt || !has_stopped_at_step(decide, token) ||
+    if (!is_only_doubt || !has_stopped_at_step(decide, run, token) ||
         is_overdue(decide, wf_token_top(token)))
         return PAWL_OK;
 
@@ -115,7 +121,8 @@ static enum pawl_error report_settle(struct decide *decide, struct run *run,
     bool is_asked;
     TRY(compensation_asks(decide, run, entry, &is_asked));
     const bool has_result = !entry->late.is_failure && entry->late.size > 0;
-    if (!is_asked && !(has_stopped_at_step(decide, token) && (effect == EFFECT_NONE || has_result)))
+    if (!is_asked &&
+        !(has_stopped_at_step(decide, run, token) && (effect == EFFECT_NONE || has_result)))
         return PAWL_OK;
 
     if (WF_MUTANT(ANSWER_INVERTED))

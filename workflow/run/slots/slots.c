@@ -228,7 +228,7 @@ static enum pawl_error entered_claim(struct decide *decide, struct run *run, enu
         return PAWL_OK;
 
     TRY(lane_find(decide, &claim, rule));
-    if (run_is_queued(&run->row))
+    if (run_is_queued(&run->row) || run->row.is_delayed)
         return PAWL_OK;
     if (wf_slots_are_free(&claim.slots))
         return claim_close(decide, &claim, SLOT_HELD);

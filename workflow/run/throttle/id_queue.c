@@ -50,7 +50,7 @@ enum pawl_error wf_id_queue_check_room(struct decide *decide, struct bytes names
 
 enum pawl_error wf_id_queue_hold(struct decide *decide, struct run *run)
 {
-    const struct journal_event event = {.kind = EV_WORKFLOW_QUEUED};
+    const struct journal_event event = {.kind = EV_WORKFLOW_QUEUED, .due_us = run->row.start_at_us};
     if (!WF_MUTANT(QUEUE_OVERTAKEN))
         wf_token_wait(run->tokens, BRANCH_QUEUED);
     return wf_journal(decide, run, &event);
@@ -154,6 +154,11 @@ enum pawl_error wf_id_queue_release(struct decide *decide, struct run *run)
     if (run_is_queued(&run->row) && run->row.begun_index != 0 && run->reliving == NULL)
         run->row.begun_index = decide->context->index;
     run->row.ahead = none;
+    if (WF_MUTANT(DELAY_CUT_SHORT))
+        run->row.is_delayed = false;
+    if (run->row.is_delayed)
+        return PAWL_OK;
+
     TRY(wf_slot_request(decide, run));
     return run_awaits_slot(&run->row) ? PAWL_OK : wf_id_queue_begin(decide, run);
 }
@@ -167,6 +172,11 @@ enum pawl_error wf_id_queue_reject(struct decide *decide, const struct run *run,
     TRY(queue_get(decide, run, &queue));
     if (is_allowed_next && id128_equal(queue.run, run->id))
         return PAWL_OK;
+    if (run->row.is_delayed && !run_is_queued(&run->row))
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(RUN_QUEUED),
+                         "the run waits for its start time, and has no task to change yet; nothing "
+                         "was changed; for another time, start it again with the conflict policy "
+                         "'terminate'");
     if (run_awaits_slot(&run->row))
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(RUN_QUEUED),
                          "the run waits for a slot of its limit, and has no task to change yet; "

@@ -24,7 +24,8 @@ MUST_USE enum pawl_error wf_id_queue_hold(struct decide *decide, struct run *run
 MUST_USE enum pawl_error wf_id_queue_leave(struct decide *decide, struct run *run);
 /* Sets the timer that dequeues a resumed run, if the run has its ID. */
 MUST_USE enum pawl_error wf_id_queue_resume(struct decide *decide, const struct run *run);
-/* Lets a queued run enter its first task, or wait for a slot. The caller advances the run. */
+/* Lets a queued run enter its first task, or wait for its time or a slot. The caller advances the
+ * run. */
 MUST_USE enum pawl_error wf_id_queue_release(struct decide *decide, struct run *run);
 /* The same for a run that has its ID and its slot. */
 MUST_USE enum pawl_error wf_id_queue_begin(struct decide *decide, struct run *run);

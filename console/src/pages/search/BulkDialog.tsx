@@ -109,10 +109,12 @@ export default function BulkDialog({ search, selected, onClose }: BulkDialogProp
     list: '',
   });
   const [effect, setEffect] = useState<Effect>();
+  const [renewDeadline, setRenewDeadline] = useState(false);
   const [scope, setScope] = useState<Scope>('search');
   const isListed = scope !== 'search';
   const entries = [...new Set(form.list.split('\n').map((line) => line.trim()))].filter(Boolean);
   const isForSteps = operation === 'skip' || operation === 'settle';
+  const continues = operation === 'retry' || operation === 'skip';
   const hasOutput = operation === 'skip' || (operation === 'settle' && effect === 'done');
   const set = (name: keyof typeof form) => (value: string) => setForm({ ...form, [name]: value });
   const input = (name: keyof typeof form, pattern?: string) => (
@@ -131,6 +133,7 @@ export default function BulkDialog({ search, selected, onClose }: BulkDialogProp
     task: (isForSteps && form.task) || undefined,
     output: hasOutput ? tryParseJson(form.output).value : undefined,
     effect: operation === 'settle' ? effect : undefined,
+    renewDeadline: (continues && renewDeadline) || undefined,
     rate: form.rate,
     reason: form.reason || undefined,
     ...(operation === 'migrate' && migration),
@@ -266,6 +269,13 @@ export default function BulkDialog({ search, selected, onClose }: BulkDialogProp
       <Field label="Rate" hint="Workflows per second, minute or hour, such as 20/s or 100/m.">
         {input('rate', '[1-9][0-9]{0,6}\\/[smh]')}
       </Field>
+      {continues && (
+        <Checkbox
+          label="Also continue workflows whose deadline has passed"
+          checked={renewDeadline}
+          onChange={(event) => setRenewDeadline(event.target.checked)}
+        />
+      )}
       <ReasonField value={form.reason} onChange={set('reason')} />
       <Evaluation request={body} target={target} disabledReason={obstacle} />
     </ActionDialog>

@@ -48,6 +48,7 @@ const EXPLANATIONS: Partial<Record<Wait['reason'], Explanation>> = {
   'child-workflow': { title: 'Waiting for a child workflow', tone: 'accent' },
   'run-limit': { title: 'Waiting for a slot', tone: 'accent', page: 'limits' },
   queued: { title: 'Queued', tone: 'accent' },
+  delayed: { title: 'Waiting for its start time', tone: 'accent' },
   draining: { title: 'Draining', tone: 'warning' },
   compensation: { title: 'Compensating', tone: 'warning' },
 };
@@ -78,6 +79,7 @@ function Reason({ wait }: { wait: Wait }): ReactNode {
       </>
     );
   if (reason === 'timer' && dueAt) return <>It continues: {due}</>;
+  if (reason === 'delayed' && dueAt) return <>It starts: {due}</>;
   if (reason === 'child-workflow' && !values?.blockedWorkflow) return null;
   if (reason === 'retry' && dueAt)
     return (

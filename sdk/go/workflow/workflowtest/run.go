@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+	"time"
 
 	"pawl.example/pawl"
 	"pawl.example/pawl/api"
@@ -29,6 +30,16 @@ func Start[Input, Output any](
 ) *Run[Output] {
 	box.t.Helper()
 	box.check(box.act(withStart(box, object{"request": "start", "workflowId": id}, f, input), nil))
+	return Workflow[Output](box, id)
+}
+
+// StartAt is [Start] with a delay until a time of [Sandbox.Now].
+func StartAt[Input, Output any](
+	box *Sandbox, f workflow.Function[Input, Output], id string, input Input, at time.Time,
+) *Run[Output] {
+	box.t.Helper()
+	request := object{"request": "start", "workflowId": id, "startAt": at.Format(time.RFC3339Nano)}
+	box.check(box.act(withStart(box, request, f, input), nil))
 	return Workflow[Output](box, id)
 }
 

@@ -2,6 +2,7 @@
 
 import collections
 import dataclasses
+import datetime
 import os
 import pathlib
 import re
@@ -31,6 +32,7 @@ from pawl._errors import FeedGap, PawlError, StepError
 from pawl._files import FileReference, download_request, upload_request
 from pawl._following import EventReader, follow_request
 from pawl._gateways import Attempt, Gateways, Request, Settings, segment
+from pawl._instants import write_start_time
 from pawl._logs import log
 from pawl._middleware import Call, Middleware, around, check
 from pawl._problems import problem
@@ -82,6 +84,7 @@ class _StartOptions(TypedDict, total=False):
     priority: int | None
     on_conflict: Literal["fail", "use-existing", "terminate", "queue"] | None
     on_reuse: Literal["allow", "allow-if-failed", "reject"] | None
+    start_at: datetime.datetime | None
     traceparent: str | None
     baggage: Mapping[str, str] | None
     idempotency_key: str | None
@@ -196,6 +199,7 @@ class Client:
         priority: int | None = None,
         on_conflict: Literal["fail", "use-existing", "terminate", "queue"] | None = None,
         on_reuse: Literal["allow", "allow-if-failed", "reject"] | None = None,
+        start_at: datetime.datetime | None = None,
         traceparent: str | None = None,
         baggage: Mapping[str, str] | None = None,
         idempotency_key: str | None = None,
@@ -206,12 +210,13 @@ class Client:
         if one has finished (default: the error `INVALID`, as for an input that does not fit). A
         workflow function starts its own version if that is deployed.
 
+        `start_at` delays the run's first task until that time, which needs a time zone.
         `baggage` reaches the run's function, steps and children. Encoded, it can have 2,048 bytes.
         """
         answer = self._start(
             "start", 0, definition, input, id=id, version=version, attributes=attributes,
             priority=priority, on_conflict=on_conflict, on_reuse=on_reuse, traceparent=traceparent,
-            baggage=baggage, idempotency_key=idempotency_key,
+            baggage=baggage, idempotency_key=idempotency_key, start_at=start_at,
         )
         workflow = Workflow(self, answer["workflowId"], answer["run"], answer["existing"])
         workflow.status, workflow.error = answer["status"], answer.get("error")
@@ -415,7 +420,7 @@ class Client:
         attributes: Mapping[str, Any] | None = None,
         priority: int | None = None, on_conflict: str | None = None, on_reuse: str | None = None,
         traceparent: str | None = None, idempotency_key: str | None = None,
-        baggage: Mapping[str, str] | None = None,
+        baggage: Mapping[str, str] | None = None, start_at: datetime.datetime | None = None,
     ) -> Any:
         if (input_type := types_of(definition)[0]) is not Any:
             input = to_checked_json(input, input_type, "the input")
@@ -425,6 +430,7 @@ class Client:
                 definition=name_of(definition), input=input, workflowId=id, version=version,
                 priority=priority, attributes=dict(attributes) if attributes else None,
                 onConflict=on_conflict, onReuse=on_reuse, baggage=write_baggage(baggage),
+                startAt=write_start_time(start_at),
             )
             return self._request(
                 operation, "POST", "workflows", body, headers=_given(traceparent=traceparent),
@@ -837,7 +843,7 @@ class Workflow[Output = Any]:
     def retry(
         self, task: str | None = None, *, incident: int | None = None, repeat: bool | None = None,
         new_key: bool | None = None, accept_arguments: bool | None = None,
-        accept: bool | None = None, always: bool | None = None,
+        accept: bool | None = None, always: bool | None = None, renew_deadline: bool | None = None,
         **options: Unpack[_ControlOptions],
     ) -> api.ControlResult:
         """Retry a failed or blocked workflow now.
@@ -846,17 +852,19 @@ class Workflow[Output = Any]:
         `new_key` gives a corrected step a new idempotency key. `accept_arguments` lets a function
         continue whose replay differs only in the arguments of its operations. `accept` continues
         with a doubtful value, and `always` extends that to all runs of the version.
+        `renew_deadline` continues after the workflow's timeout has expired, and restarts it.
         """
         members = _given(task=task, incident=incident, repeat=repeat, newKey=new_key,
-                         acceptArguments=accept_arguments, accept=accept, always=always)
+                         acceptArguments=accept_arguments, accept=accept, always=always,
+                         renewDeadline=renew_deadline)
         return self._control("retry", members, **options)
 
     def skip(
         self, task: str | None = None, *, output: Any = None, incident: int | None = None,
-        **options: Unpack[_ControlOptions],
+        renew_deadline: bool | None = None, **options: Unpack[_ControlOptions],
     ) -> api.ControlResult:
         """Stop waiting for a task, and continue with `output` as its result."""
-        members = _given(task=task, output=output, incident=incident)
+        members = _given(task=task, output=output, incident=incident, renewDeadline=renew_deadline)
         return self._control("skip", members, **options)
 
     def settle(
@@ -886,10 +894,12 @@ class Workflow[Output = Any]:
         return self._control("set", members, **options)
 
     def move(
-        self, task: str, *, input: Any = None, **options: Unpack[_ControlOptions]
+        self, task: str, *, input: Any = None, renew_deadline: bool | None = None,
+        **options: Unpack[_ControlOptions],
     ) -> api.ControlResult:
         """Continue at another task."""
-        return self._control("move", _given(task=task, input=input), **options)
+        members = _given(task=task, input=input, renewDeadline=renew_deadline)
+        return self._control("move", members, **options)
 
     def migrate(
         self, version: str, *, task_map: dict[str, str] | None = None, input: Any = None,

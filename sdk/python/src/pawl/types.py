@@ -183,7 +183,7 @@ class Wait(TypedDict):
     reason: Literal[
         "no-worker", "workers-busy", "workers-drained", "workers-disconnected", "dispatching",
         "step-running", "limit", "timer", "event", "retry", "incident", "paused", "yielding",
-        "child-workflow", "queued", "run-limit", "compensation", "failed", "detached",
+        "child-workflow", "queued", "run-limit", "delayed", "compensation", "failed", "detached",
         "human-task", "draining", "unknown-outcomes",
     ]
     message: str
@@ -213,6 +213,7 @@ class Wait(TypedDict):
     notes: NotRequired[list[str]]
     runtimeChange: NotRequired[RuntimeChange]
     doubt: NotRequired[Doubt]
+    overdueSince: NotRequired[str]
 
 
 class LoopProgress(TypedDict):
@@ -287,6 +288,7 @@ class FeedEvent(TypedDict):
     version: NotRequired[str]
     attributes: NotRequired[Attributes]
     startedAt: NotRequired[str]
+    startAt: NotRequired[str]
     event: HistoryEventType
     time: str
     task: NotRequired[str]
@@ -584,6 +586,7 @@ class Workflow(TypedDict):
     finishedAt: str | None
     attributes: NotRequired[Attributes]
     parentRun: NotRequired[str]
+    startAt: NotRequired[str]
     queuedBehind: NotRequired[str]
     nextRun: NotRequired[str]
     continuedAs: NotRequired[str]

@@ -1,4 +1,5 @@
 """Attempt timeouts, accepted arguments, fresh reads, baggage and errors' data, on a cluster."""
+import datetime
 import decimal
 import threading
 import time
@@ -234,3 +235,16 @@ def test_a_signal_beyond_the_mailbox_can_be_repeated(client: pawl.Client) -> Non
         handle.state(fresh=True)
         handle.signal(item, 256, idempotency_key="last")
         assert handle.result() == list(range(257))
+
+
+def test_a_sandbox_delays_a_start() -> None:
+    @pawl.function("flow", "1.0.0")
+    async def flow(ctx: pawl.Context, _input: None) -> str:
+        return ctx.now.isoformat()
+
+    with Sandbox(flow) as box:
+        at = box.now + datetime.timedelta(days=2)
+        local = at.astimezone(datetime.timezone(datetime.timedelta(hours=5)))
+        assert box.start(flow, start_at=local).result() == at.isoformat()
+        with pytest.raises(TypeError, match="time zone"):
+            box.start(flow, start_at=at.replace(tzinfo=None))

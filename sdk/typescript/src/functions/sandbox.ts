@@ -2,6 +2,7 @@
 import { type BaggageOption, readBaggage, writeBaggage } from '../baggage.js';
 import type { Duration } from '../duration.js';
 import { invalid, PawlError, type Problem, RejectedError, WorkflowFailedError } from '../errors.js';
+import { type StartAtOption, writeStartAt } from '../instant.js';
 import { parse, stringify } from '../json.js';
 import type { DataOf, Definition, Fixed, Message } from '../typed.js';
 import { Warnings } from '../values.js';
@@ -46,6 +47,8 @@ export interface SandboxOptions {
   program?: string;
 }
 
+type StartOptions = { id?: string } & StartAtOption;
+
 /** A workflow in a sandbox. Each method returns when all that can happen now has happened. */
 export interface SandboxRun<Output> {
   readonly id: string;
@@ -55,7 +58,11 @@ export interface SandboxRun<Output> {
   state<State = unknown>(): Promise<State | undefined>;
   cancel(): Promise<void>;
   /** Retries the step or the turn of an incident. */
-  retry(options?: { acceptArguments?: boolean; accept?: boolean }): Promise<void>;
+  retry(options?: {
+    acceptArguments?: boolean;
+    accept?: boolean;
+    renewDeadline?: boolean;
+  }): Promise<void>;
   /** Gives the step of an incident this result. */
   skip(output?: unknown): Promise<void>;
   /**
@@ -126,18 +133,18 @@ export class Sandbox {
   start<Input, Output>(
     definition: string | Definition<Input, Output>,
     input: Fixed<Input>,
-    options: { id?: string } & BaggageOption,
+    options: StartOptions & BaggageOption,
   ): Promise<SandboxRun<Output>>;
   start<Input, Output>(
     definition: string | Definition<Input, Output>,
     ...rest: undefined extends Input
-      ? [input?: Fixed<Input>, options?: { id?: string }]
-      : [input: Fixed<Input>, options?: { id?: string }]
+      ? [input?: Fixed<Input>, options?: StartOptions]
+      : [input: Fixed<Input>, options?: StartOptions]
   ): Promise<SandboxRun<Output>>;
   async start<Input, Output>(
     definition: string | Definition<Input, Output>,
     input?: unknown,
-    { id = `test-${++this.#runCount}`, baggage }: { id?: string } & BaggageOption = {},
+    { id = `test-${++this.#runCount}`, baggage, startAt }: StartOptions & BaggageOption = {},
   ): Promise<SandboxRun<Output>> {
     const { name, version } =
       typeof definition === 'string'
@@ -151,6 +158,7 @@ export class Sandbox {
       workflowId: id,
       input: given,
       baggage: writeBaggage(baggage),
+      startAt: writeStartAt(startAt),
     });
     return this.workflow(id);
   }
@@ -171,8 +179,8 @@ export class Sandbox {
         (await this.#reply(id, await send(typeOf(update), data, true))) as never,
       state: () => this.#state(id) as Promise<never>,
       cancel: () => control('cancel'),
-      retry: (options) =>
-        control('retry', { acceptArguments: options?.acceptArguments, accept: options?.accept }),
+      retry: ({ acceptArguments, accept, renewDeadline } = {}) =>
+        control('retry', { acceptArguments, accept, renewDeadline }),
       skip: (output) => control('skip', { output }),
       result: () => this.#result(id) as Promise<Output>,
     };

@@ -23,6 +23,7 @@ type command struct {
 	OnConflict, Method, Path, Revision string
 	InputJSON, DataJSON, Key, Detail   string
 	Types                              []api.HistoryEventType
+	StartAt                            *time.Time
 }
 
 func raw(text string) any {
@@ -92,7 +93,7 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 	case "start":
 		request := api.StartRequest{
 			Definition: c.Definition, WorkflowID: c.WorkflowID, Input: raw(c.InputJSON),
-			OnConflict: c.OnConflict,
+			OnConflict: c.OnConflict, StartAt: c.StartAt,
 		}
 		started, err := client.Start(ctx, request, pawl.IdempotencyKey(c.IdempotencyKey))
 		if err != nil {

@@ -277,8 +277,10 @@ async def execute(client, command):
     if op == 'deploy':
         return await call(client.deploy, command['source'])
     if op == 'start':
+        at = command.get('startAt')
         workflow = await call(client.start, command['definition'], input=value,
                               id=command.get('workflowId'), on_conflict=command.get('onConflict'),
+                              start_at=at and datetime.datetime.fromisoformat(at),
                               idempotency_key=command.get('idempotencyKey'))
         return {'workflowId': workflow.id, 'run': workflow.run, 'status': workflow.status,
                 'existing': workflow.existing, 'error': workflow.error}

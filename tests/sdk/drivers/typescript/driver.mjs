@@ -171,7 +171,8 @@ async function execute(client, command) {
     case 'start': {
       const input = inputJson && pawl.parseJson(inputJson);
       const { idempotencyKey, onConflict } = command;
-      const options = { id, input, idempotencyKey, onConflict };
+      const startAt = command.startAt && new Date(command.startAt);
+      const options = { id, input, idempotencyKey, onConflict, startAt };
       const {
         id: workflowId,
         run,

@@ -22,12 +22,28 @@ static bool is_work(uint8_t kind)
            kind == EV_WORKFLOW_FAULTED;
 }
 
-void id_queues_event(struct sim *sim, uint64_t index, struct story *story,
+uint64_t id_queues_start_time(const struct sim *sim, struct id128 request)
+{
+    for (size_t i = 0; i < sim->workload.intent_count; i++) {
+        const struct intent *intent = &sim->workload.intents[i];
+        if (intent->kind == REQUEST_START && id128_equal(intent->request, request))
+            return intent->start_at_us;
+    }
+    return 0;
+}
+
+void id_queues_event(struct sim *sim, uint64_t index, uint64_t clock_us, struct story *story,
                      const struct journal_event *event)
 {
     const uint8_t kind = event->kind;
     const char *violation = NULL;
-    if (kind == EV_WORKFLOW_QUEUED && event->type.size > 0) /* for a slot of that limit */
+    const bool is_early = clock_us < story->start_at_us;
+    if (is_early && (is_work(kind) || kind == EV_WORKFLOW_DEQUEUED))
+        sim_fail(sim, "P6", "entry %llu: %s in %s before its start time", (unsigned long long)index,
+                 event_name(kind), story->workflow_id);
+
+    /* The type is that of a limit. */
+    if (kind == EV_WORKFLOW_QUEUED && (event->type.size > 0 || event->due_us > clock_us))
         story->is_queued = true;
     else if (kind == EV_WORKFLOW_QUEUED && !has_run_ahead(&sim->promises, story))
         violation = "although its ID is free";

@@ -157,6 +157,7 @@ static void run_started(const struct page *page, struct id128 run)
                           .request = row.request,
                           .has_parent = !id128_is_none(row.parent.run),
                           .is_queued = run_is_queued(&row),
+                          .start_at_us = id_queues_start_time(page->sim, row.request),
                           .is_scheduled = row.is_scheduled,
                           .is_in_ledger =
                               bytes_have_prefix(row.definition, BYTES_LITERAL(SIM_REPAIRED)),
@@ -745,7 +746,7 @@ static void story_goes_on(const struct page *page, struct story *story,
                  event_name(event->kind), story->workflow_id);
         return;
     }
-    id_queues_event(page->sim, page->index, story, event);
+    id_queues_event(page->sim, page->index, page->entry->clock_us, story, event);
     if (story->is_function && story->is_cancelled)
         clean_up_check(page, story, event);
     if (event->step != 0)

@@ -57,6 +57,7 @@ struct story { /* of one run */
     char workflow_id[40];
     bool is_ended, is_paused, is_cancelled;
     bool is_queued;              /* id_queues.h */
+    uint64_t start_at_us;        /* likewise: as its client has asked */
     bool has_failed;             /* it has ended so */
     bool is_forgotten;           /* its rows are going, or gone */
     uint64_t resumed_index;      /* of the entry that let it go on last */

@@ -212,6 +212,7 @@ export default function ControlDialog({
   const [isAnywhere, setAnywhere] = useState(false);
   const [repeat, setRepeat] = useState(false);
   const [renews, setRenews] = useState(false);
+  const [renewDeadline, setRenewDeadline] = useState(false);
   const [newKey, setNewKey] = useState(preset?.newKey ?? false);
   const [taskMap, setTaskMap] = useState<TaskMap>();
   const [choices, setChoices] = useState<Choices>({});
@@ -253,6 +254,7 @@ export default function ControlDialog({
     incident: verdict ? asked.incident : pointedAt,
     repeat: repeat || undefined,
     renewCompensations: renews || undefined,
+    renewDeadline: renewDeadline || undefined,
     newKey: newKey || undefined,
     visit: isAnywhere ? undefined : at.visit,
     version: isMigrate ? (form.version ?? versions[0]) : undefined,
@@ -291,6 +293,7 @@ export default function ControlDialog({
   const needsChoice =
     dryRun?.error instanceof ApiError && dryRun.error.reason === 'migration-changes-approved';
   const asksApproved = 'keepApproved' in choices || needsChoice;
+  const isOverdue = dryRun?.error instanceof ApiError && dryRun.error.reason === 'deadline-passed';
   const asksInput =
     'accept' in choices ||
     (dryRun?.error instanceof ApiError && dryRun.error.reason === 'migration-changes-input');
@@ -331,6 +334,13 @@ export default function ControlDialog({
           label="Repeat the uncompensated work of steps and child workflows"
           checked={repeat}
           onChange={(event) => setRepeat(event.target.checked)}
+        />
+      )}
+      {(renewDeadline || isOverdue) && (
+        <Checkbox
+          label="Continue after the deadline, and restart the timeout"
+          checked={renewDeadline}
+          onChange={(event) => setRenewDeadline(event.target.checked)}
         />
       )}
       {(renews || result?.outdatedCompensations !== undefined) && (

@@ -30,6 +30,7 @@ from pawl._function.execution import RULES, Execution, read_turns
 from pawl._function.registry import Registry
 from pawl._handlers import Handler, completed, failed
 from pawl._held import HeldSteps, Job
+from pawl._instants import write_start_time
 from pawl._problems import problem
 from pawl._responses import error_class
 from pawl._step import Step
@@ -125,13 +126,18 @@ class Sandbox:
         self._engine.communicate()
 
     @property
+    def now(self) -> datetime.datetime:
+        """The virtual time, which starts on 1 January 2026."""
+        return datetime.datetime.fromtimestamp(self._now / 1000, datetime.UTC)
+
+    @property
     def elapsed(self) -> datetime.timedelta:
         return datetime.timedelta(milliseconds=self._now - self._started_at)
 
     def start[Input, Output](
         self, workflow: Definition[Input, Output] | str, input: Input | None = None, *,
         id: str | None = None, version: str | None = None,
-        baggage: Mapping[str, str] | None = None,
+        baggage: Mapping[str, str] | None = None, start_at: datetime.datetime | None = None,
     ) -> SandboxWorkflow[Output]:
         """Start a workflow, and run it until it waits."""
         self._count += 1
@@ -140,7 +146,7 @@ class Sandbox:
         self._do("start", definition=name_of(workflow), workflowId=id,
                  input=to_checked_json(input, input_type, "the input"),
                  **given(version=version or getattr(workflow, "version", None),
-                         baggage=write_baggage(baggage)))
+                         baggage=write_baggage(baggage), startAt=write_start_time(start_at)))
         return SandboxWorkflow(self, id, output_type)
 
     def skip(self, duration: Duration) -> None:
@@ -411,10 +417,14 @@ class SandboxWorkflow[Output]:
     def cancel(self) -> None:
         self._sandbox._do("control", workflowId=self.id, action="cancel")
 
-    def retry(self, *, accept_arguments: bool | None = None, accept: bool | None = None) -> None:
+    def retry(
+        self, *, accept_arguments: bool | None = None, accept: bool | None = None,
+        renew_deadline: bool | None = None,
+    ) -> None:
         """Resolve an incident as `pawl wf retry` does."""
         self._sandbox._do("control", workflowId=self.id, action="retry",
-                          **given(acceptArguments=accept_arguments, accept=accept))
+                          **given(acceptArguments=accept_arguments, accept=accept,
+                                  renewDeadline=renew_deadline))
 
     def skip(self, output: Any = None) -> None:
         """Resolve an incident as `pawl wf skip` does."""

@@ -214,7 +214,7 @@ public final class Api {
       @Nullable Object value, @Nullable Instant dueAt, @Nullable String assignee,
       @Nullable String traceparent, @Nullable String fence, boolean valueOmitted,
       @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred,
-      @Nullable String warning, @Nullable String originalTask) {
+      @Nullable String warning, @Nullable String originalTask, @Nullable Instant startAt) {
     /** Sets the components of later releases to null or false. */
     public FeedEvent(String id, @Nullable String namespace, @Nullable String workflowId,
         @Nullable String run, @Nullable String definition, @Nullable String version,
@@ -225,7 +225,7 @@ public final class Api {
         @Nullable String traceparent, @Nullable String fence, boolean valueOmitted) {
       this(id, namespace, workflowId, run, definition, version, attributes, startedAt, event, time,
           task, type, step, attempt, actor, detail, value, dueAt, assignee, traceparent, fence,
-          valueOmitted, null, null, false, false, null, null);
+          valueOmitted, null, null, false, false, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -239,7 +239,7 @@ public final class Api {
         @Nullable List<Long> items) {
       this(id, namespace, workflowId, run, definition, version, attributes, startedAt, event, time,
           task, type, step, attempt, actor, detail, value, dueAt, assignee, traceparent, fence,
-          valueOmitted, items, null, false, false, null, null);
+          valueOmitted, items, null, false, false, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -253,7 +253,7 @@ public final class Api {
         @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred) {
       this(id, namespace, workflowId, run, definition, version, attributes, startedAt, event, time,
           task, type, step, attempt, actor, detail, value, dueAt, assignee, traceparent, fence,
-          valueOmitted, items, effect, retryable, inferred, null, null);
+          valueOmitted, items, effect, retryable, inferred, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -268,7 +268,22 @@ public final class Api {
         @Nullable String warning) {
       this(id, namespace, workflowId, run, definition, version, attributes, startedAt, event, time,
           task, type, step, attempt, actor, detail, value, dueAt, assignee, traceparent, fence,
-          valueOmitted, items, effect, retryable, inferred, warning, null);
+          valueOmitted, items, effect, retryable, inferred, warning, null, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public FeedEvent(String id, @Nullable String namespace, @Nullable String workflowId,
+        @Nullable String run, @Nullable String definition, @Nullable String version,
+        @Nullable Map<String, Object> attributes, @Nullable Instant startedAt, String event,
+        Instant time, @Nullable String task, @Nullable String type, @Nullable Long step,
+        @Nullable Long attempt, @Nullable String actor, @Nullable String detail,
+        @Nullable Object value, @Nullable Instant dueAt, @Nullable String assignee,
+        @Nullable String traceparent, @Nullable String fence, boolean valueOmitted,
+        @Nullable List<Long> items, @Nullable String effect, boolean retryable, boolean inferred,
+        @Nullable String warning, @Nullable String originalTask) {
+      this(id, namespace, workflowId, run, definition, version, attributes, startedAt, event, time,
+          task, type, step, attempt, actor, detail, value, dueAt, assignee, traceparent, fence,
+          valueOmitted, items, effect, retryable, inferred, warning, originalTask, null);
     }
   }
 
@@ -557,11 +572,18 @@ public final class Api {
   /** The schema StartedWorkflow. */
   public record StartedWorkflow(String namespace, String workflowId, String run, String status,
       @Nullable Object output, boolean existing, boolean queued, @Nullable WorkflowError error,
-      @Nullable String replacedRun) {
+      @Nullable String replacedRun, @Nullable Instant startAt) {
     /** Sets the components of later releases to null or false. */
     public StartedWorkflow(String namespace, String workflowId, String run, String status,
         @Nullable Object output, boolean existing, boolean queued, @Nullable WorkflowError error) {
-      this(namespace, workflowId, run, status, output, existing, queued, error, null);
+      this(namespace, workflowId, run, status, output, existing, queued, error, null, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public StartedWorkflow(String namespace, String workflowId, String run, String status,
+        @Nullable Object output, boolean existing, boolean queued, @Nullable WorkflowError error,
+        @Nullable String replacedRun) {
+      this(namespace, workflowId, run, status, output, existing, queued, error, replacedRun, null);
     }
   }
 
@@ -608,7 +630,8 @@ public final class Api {
       @Nullable Map<String, Object> values, @Nullable String source, @Nullable String effect,
       @Nullable List<String> keys, @Nullable List<Repair> repairs, @Nullable String summary,
       @Nullable List<Repair> choices, @Nullable List<String> notes, boolean harmless,
-      @Nullable RuntimeChange runtimeChange, @Nullable Doubt doubt) {
+      @Nullable RuntimeChange runtimeChange, @Nullable Doubt doubt,
+      @Nullable Instant overdueSince) {
     /** Sets the components of later releases to null or false. */
     public Wait(String reason, String message, @Nullable String visit, @Nullable String task,
         @Nullable String type, @Nullable Long step, @Nullable Long attempt, @Nullable Long incident,
@@ -617,7 +640,7 @@ public final class Api {
         @Nullable String log, @Nullable Long pendingCompensations, @Nullable List<Worker> workers) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
           detail, progress, log, pendingCompensations, workers, null, null, null, null, null, null,
-          null, null, false, null, null);
+          null, null, false, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -630,7 +653,7 @@ public final class Api {
         @Nullable List<String> keys, @Nullable List<Repair> repairs) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
           detail, progress, log, pendingCompensations, workers, values, source, effect, keys,
-          repairs, null, null, null, false, null, null);
+          repairs, null, null, null, false, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -644,7 +667,7 @@ public final class Api {
         @Nullable List<Repair> choices, @Nullable List<String> notes) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
           detail, progress, log, pendingCompensations, workers, values, source, effect, keys,
-          repairs, summary, choices, notes, false, null, null);
+          repairs, summary, choices, notes, false, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -658,7 +681,7 @@ public final class Api {
         @Nullable List<Repair> choices, @Nullable List<String> notes, boolean harmless) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
           detail, progress, log, pendingCompensations, workers, values, source, effect, keys,
-          repairs, summary, choices, notes, harmless, null, null);
+          repairs, summary, choices, notes, harmless, null, null, null);
     }
   }
 
@@ -681,7 +704,8 @@ public final class Api {
       @Nullable Long unknownOutcomes, @Nullable List<UnknownStep> unknownSteps,
       @Nullable String continuedAs, @Nullable Object state, @Nullable RequestDetails request,
       @Nullable Long oversizedState, boolean committed, @Nullable String baggage,
-      @Nullable List<String> acceptedArguments, @Nullable Long noteCount) {
+      @Nullable List<String> acceptedArguments, @Nullable Long noteCount,
+      @Nullable Instant startAt) {
     /** Sets the components of later releases to null or false. */
     public Workflow(String namespace, String workflowId, String run, String definition,
         String version, String status, Instant startedAt, @Nullable Instant finishedAt,
@@ -696,7 +720,8 @@ public final class Api {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
-          incidents, omitted, null, null, null, null, null, null, null, false, null, null, null);
+          incidents, omitted, null, null, null, null, null, null, null, false, null, null, null,
+          null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -715,7 +740,7 @@ public final class Api {
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
           incidents, omitted, loops, unknownOutcomes, unknownSteps, null, null, null, null, false,
-          null, null, null);
+          null, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -735,7 +760,7 @@ public final class Api {
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
           incidents, omitted, loops, unknownOutcomes, unknownSteps, continuedAs, state, request,
-          null, false, null, null, null);
+          null, false, null, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -756,7 +781,29 @@ public final class Api {
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
           incidents, omitted, loops, unknownOutcomes, unknownSteps, continuedAs, state, request,
-          oversizedState, false, null, null, null);
+          oversizedState, false, null, null, null, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public Workflow(String namespace, String workflowId, String run, String definition,
+        String version, String status, Instant startedAt, @Nullable Instant finishedAt,
+        @Nullable Map<String, Object> attributes, @Nullable String parentRun,
+        @Nullable String queuedBehind, @Nullable String nextRun, @Nullable Long priority,
+        String position, @Nullable Instant dueAt, @Nullable List<Position> positions,
+        @Nullable Object input, @Nullable Object output, @Nullable WorkflowError error,
+        @Nullable Object variables, boolean variablesOmitted,
+        @Nullable List<PendingEvent> pendingEvents, List<WorkflowStep> steps,
+        List<Compensation> compensations, List<WorkflowIncident> incidents,
+        @Nullable OmittedCounts omitted, @Nullable List<LoopProgress> loops,
+        @Nullable Long unknownOutcomes, @Nullable List<UnknownStep> unknownSteps,
+        @Nullable String continuedAs, @Nullable Object state, @Nullable RequestDetails request,
+        @Nullable Long oversizedState, boolean committed, @Nullable String baggage,
+        @Nullable List<String> acceptedArguments, @Nullable Long noteCount) {
+      this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
+          attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
+          output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
+          incidents, omitted, loops, unknownOutcomes, unknownSteps, continuedAs, state, request,
+          oversizedState, committed, baggage, acceptedArguments, noteCount, null);
     }
   }
 

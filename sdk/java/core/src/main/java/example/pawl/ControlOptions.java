@@ -55,6 +55,11 @@ public final class ControlOptions extends Options<ControlOptions> {
     return member("acceptArguments", value);
   }
 
+  /** Makes retry, skip or move continue after the workflow's timeout, and restarts that. */
+  public ControlOptions renewDeadline(boolean value) {
+    return member("renewDeadline", value);
+  }
+
   /** Makes retry continue with the doubtful value that has stopped the run. */
   public ControlOptions accept(boolean value) {
     return member("accept", value);

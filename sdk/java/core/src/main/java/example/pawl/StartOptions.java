@@ -1,6 +1,7 @@
 package example.pawl;
 
 import example.pawl.internal.Baggage;
+import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,11 @@ public final class StartOptions extends Options<StartOptions> {
    */
   public StartOptions onReuse(@Nullable String value) {
     return member("onReuse", value);
+  }
+
+  /** Delays the run's first task until this time. After a past time, it begins immediately. */
+  public StartOptions startAt(@Nullable Instant value) {
+    return member("startAt", value == null ? null : value.toString());
   }
 
   /** Sets the priority of the steps. */

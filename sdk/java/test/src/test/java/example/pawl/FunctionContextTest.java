@@ -39,6 +39,15 @@ class FunctionContextTest {
   record Decline(String code, int left) {}
 
   @Test
+  void aSandboxDelaysAStart() {
+    var main = function((ctx, input) -> ctx.now().toString());
+    try (Sandbox box = new Sandbox().register(main)) {
+      var at = box.now().plus(HOUR);
+      assertEquals(at.toString(), box.startAt(main, 0, "w", at).result());
+    }
+  }
+
+  @Test
   void anAttemptTimeoutCountsFromTheDispatch(
       TestNamespace namespace, Client client, Worker worker) {
     var main =

@@ -25,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.OffsetDateTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -208,6 +209,9 @@ public final class Driver {
             .workflowId(text.apply("workflowId"))
             .onConflict(text.apply("onConflict"))
             .idempotencyKey(text.apply("idempotencyKey"));
+    if (text.apply("startAt") != null) {
+      options.startAt(OffsetDateTime.parse(text.apply("startAt")).toInstant());
+    }
     Object input = JSON.readValue(Objects.toString(text.apply("inputJson"), "null"), Object.class);
     Api.StartedWorkflow started =
         client.start(Definition.untyped(text.apply("definition")), input, options).started();

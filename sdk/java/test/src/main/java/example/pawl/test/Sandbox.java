@@ -102,6 +102,15 @@ public final class Sandbox implements AutoCloseable {
     return workflow(definition, workflowId);
   }
 
+  /** Starts a workflow that waits before its first task until a time of {@link #now}. */
+  public <I extends @Nullable Object, O extends @Nullable Object> SandboxWorkflow<O> startAt(
+      Definition<I, O> definition, I input, String workflowId, Instant time) {
+    ObjectNode request =
+        Simulator.request("start").put("workflowId", workflowId).setAll(startOf(definition, input));
+    run(request.put("startAt", time.toString()));
+    return workflow(definition, workflowId);
+  }
+
   /** Returns a handle of the newest run with this ID, which need not exist yet. */
   public <O extends @Nullable Object> SandboxWorkflow<O> workflow(
       Definition<?, O> definition, String id) {
