@@ -501,9 +501,11 @@ def opens_a_task(shop, **arguments):
     return shop.get(shop.started(name, input=arguments)).json['status'] != 'faulted'
 
 
-@stated('requests.md', 'Required; up to 512 bytes', 512)
+@stated('requests.md', 'Required; shortened to 512 bytes', 512)
 def task_title(shop, size):
-    return opens_a_task(shop, title='x' * size)
+    title = str(size).ljust(size, 'x')
+    assert opens_a_task(shop, title=title)
+    return title in [task['title'] for task in shop.get('open-tasks?limit=1000').json['tasks']]
 
 
 @stated('requests.md', 'has at most 32 names', 32)

@@ -49,8 +49,7 @@ static void test_invalid_arguments_fail_the_run_and_open_nothing(void **state)
 {
     (void)state;
     static const char *const cases[][2] = {
-        {"{\"title\": 513}", "1 to 512 bytes"},
-        {"{\"title\": 0}", "1 to 512 bytes"},
+        {"{\"title\": 0}", "is not empty"},
         {"{\"users\": [1]}", "must be a string"},
         {"{\"groups\": 33}", "at most 32 names"},
         {"{\"show\": 65536}", "limit is 65536"},
@@ -68,8 +67,8 @@ static void test_invalid_arguments_fail_the_run_and_open_nothing(void **state)
                             "\"validation\"");
     }
     assert_string_equal(inbox("ada", "", ".tasks"), "[]");
-    driver_start("ask", "w", "{\"title\": 512, \"groups\": 32, \"users\": [\"ada\", \"ada\"]}");
-    assert_string_equal(inbox("ada", "", ".tasks | length"), "1");
+    driver_start("ask", "w", "{\"title\": 600, \"groups\": 32, \"users\": [\"ada\", \"ada\"]}");
+    assert_string_equal(inbox("ada", "", ".tasks | map(.title | length)"), "[512]");
 }
 
 static void test_the_arguments_can_have_exactly_64_kib(void **state)

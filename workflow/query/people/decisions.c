@@ -2,6 +2,7 @@
 
 #include "proto/value/counted.h"
 #include "workflow/run/forms/past_decision.h"
+#include "workflow/run/state/human.h"
 
 enum { DECISIONS_MAX = 100, RECORDS_MAX = 5000 };
 
@@ -40,7 +41,7 @@ static enum pawl_error title_find(struct query *query, const struct query_run *r
     struct human_task task;
     struct id128 owner;
     uint32_t number;
-    decided->title = value_map_string(decided->arguments, BYTES_LITERAL("title"));
+    decided->title = wf_human_title(decided->arguments);
     if (!wf_human_id_parse(task_id, &owner, &number) || !id128_equal(owner, run->id))
         return PAWL_OK;
 

@@ -4,6 +4,7 @@
 
 #include "proto/reasons/details.h"
 #include "proto/value/counted.h"
+#include "workflow/run/state/human.h"
 #include "workflow/time/time.h"
 
 enum { MISSED_MAX = 100 };
@@ -49,7 +50,7 @@ static enum pawl_error title_note(struct query *query, const struct journal_even
             continue;
 
         /* The event lasts only as long as its record. */
-        const struct bytes title = value_map_string(opening->value, BYTES_LITERAL("title"));
+        const struct bytes title = wf_human_title(opening->value);
         each->title = arena_copy(query->arena, title);
         return each->title.size == title.size ? PAWL_OK : PAWL_E_NO_MEMORY;
     }

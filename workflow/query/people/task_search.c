@@ -10,6 +10,7 @@
 #include "workflow/query/people/request_view.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/forms/past_decision.h"
+#include "workflow/run/state/human.h"
 #include "workflow/time/time.h"
 
 static void text_add(struct buffer *out, struct bytes text)
@@ -132,7 +133,7 @@ enum pawl_error task_search_open(struct query *query, struct task_search *search
                         &arguments));
 
     struct visible visible = {.run = found->run.id,
-                              .title = value_map_string(arguments, BYTES_LITERAL("title")),
+                              .title = wf_human_title(arguments),
                               .data = value_map_part(arguments, BYTES_LITERAL("show")),
                               .arguments = arguments};
     TRY(request_brief_find(query, &found->run, search->words.size > 0, &visible.request));

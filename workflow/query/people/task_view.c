@@ -9,6 +9,7 @@
 #include "workflow/rows/code/code_row.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/forms/task_form.h"
+#include "workflow/run/state/human.h"
 #include "workflow/time/time.h"
 
 static void part_pack(struct buffer *out, struct bytes arguments, const char *key)
@@ -59,7 +60,7 @@ enum pawl_error task_view_pack(struct query *query, const struct open_task *foun
     const struct counted view = counted_map(out);
     pack_pair_string(out, "id", bytes_string(id));
     pack_pair_string(out, "namespace", found->run.row.namespace_name);
-    part_pack(out, arguments, "title");
+    pack_pair_string(out, "title", wf_human_title(arguments));
     pack_text(out, "openedAt");
     time_pack(found->task.opened_us, out);
     if (found->task.due_us != 0) {

@@ -7,6 +7,7 @@
 #include "workflow/rows/topic.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/forms/task_form.h"
+#include "workflow/run/state/human.h"
 #include "workflow/run/state/value.h"
 
 #define DECISION_MARK UINT64_C(0x68756d616e) /* "human" */
@@ -75,7 +76,7 @@ static enum pawl_error listing_add(struct decide *decide, struct run *run,
     counted_close(answer);
     TRY(wf_scratch_take(decide, answer.head, &task->answer));
 
-    task->title = value_map_string(arguments, BYTES_LITERAL("title"));
+    task->title = wf_human_title(arguments);
     task->decider = wf_decider_name(decide->arena, &viewer);
     if (task->decider.data == NULL)
         return PAWL_E_NO_MEMORY;

@@ -121,17 +121,21 @@ static enum pawl_error names_read(struct arena *arena, struct bytes arguments, c
     return PAWL_OK;
 }
 
+struct bytes wf_human_title(struct bytes arguments)
+{
+    return utf8_cut(value_map_string(arguments, BYTES_LITERAL("title")), TITLE_BYTES_MAX);
+}
+
 enum pawl_error wf_human_arguments_read(struct arena *arena, struct bytes arguments,
                                         struct human_task *task_out, struct pawl_diag *diag)
 {
-    const struct bytes title = value_map_string(arguments, BYTES_LITERAL("title"));
+    const struct bytes title = wf_human_title(arguments);
     struct human_task task = {.number = 0};
     if (arguments.size > ARGUMENTS_BYTES_MAX)
         return diag_fail(diag, PAWL_E_INVALID, "its arguments have %zu bytes; the limit is %d",
                          arguments.size, ARGUMENTS_BYTES_MAX);
-    if (title.size == 0 || title.size > TITLE_BYTES_MAX)
-        return diag_fail(diag, PAWL_E_INVALID, "'title' must be a string of 1 to %d bytes",
-                         TITLE_BYTES_MAX);
+    if (title.size == 0)
+        return diag_fail(diag, PAWL_E_INVALID, "'title' must be a string that is not empty");
     TRY(names_read(arena, arguments, "users", &task.users, diag));
     TRY(names_read(arena, arguments, "groups", &task.groups, diag));
     TRY(names_read(arena, arguments, "except", &task.except, diag));

@@ -41,6 +41,8 @@ MUST_USE enum pawl_error wf_human_admit(enum human_standing standing, struct rea
 MUST_USE enum pawl_error wf_human_arguments_read(struct arena *arena, struct bytes arguments,
                                                  struct human_task *task_out,
                                                  struct pawl_diag *diag);
+/* A title often quotes a requester's text, so a long one is shortened instead of rejected. */
+struct bytes wf_human_title(struct bytes arguments);
 /* Sets *is_found_out if the step is the open task of that number, and then *task_out. */
 MUST_USE enum pawl_error wf_human_match(struct arena *arena, const struct step_row *step,
                                         uint32_t number, struct human_task *task_out,
