@@ -4,6 +4,12 @@ import { defineConfig } from 'eslint/config';
 import ts from 'typescript-eslint';
 
 const markup = "Users' text must stay text: render it as children.";
+const patterns = ['**/test/**'];
+const useMutation = {
+  name: '@tanstack/react-query',
+  importNames: ['useMutation'],
+  message: 'Send a change with useChange, which a double click cannot repeat.',
+};
 
 export default defineConfig(
   { ignores: ['dist', 'src/api/schema.d.ts', 'eslint.config.js'] },
@@ -28,7 +34,12 @@ export default defineConfig(
   {
     files: ['src/**'],
     ignores: ['**/*.test.{ts,tsx}'],
-    rules: { 'no-restricted-imports': ['error', { patterns: ['**/test/**'] }] },
+    rules: { 'no-restricted-imports': ['error', { patterns, paths: [useMutation] }] },
+  },
+  // These log in and out, or change nothing that a person has stored.
+  {
+    files: ['**/{useChange,useDrafting}.ts', '**/{Login,Shell,ExportButton}.tsx'],
+    rules: { 'no-restricted-imports': ['error', { patterns }] },
   },
   // Playwright's fixtures call a parameter named `use` and need a destructured first parameter.
   { files: ['e2e/**'], rules: { 'react-hooks/rules-of-hooks': 'off', 'no-empty-pattern': 'off' } },

@@ -5,9 +5,11 @@ import { createRoot } from 'react-dom/client';
 import { RouterProvider } from 'react-router/dom';
 import { queryClient } from './api/queries';
 import { router } from './routes';
+import { ignoreStrayClicks } from './shell/strayClicks';
 import { initTheme } from './shell/theme';
 
 initTheme();
+ignoreStrayClicks();
 createRoot(document.getElementById('root') as HTMLElement).render(
   <StrictMode>
     <QueryClientProvider client={queryClient}>

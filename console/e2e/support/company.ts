@@ -6,7 +6,7 @@ import { test as base, expect, logIn } from '../fixtures';
 import { group, problems, screenshot, type } from './analyst';
 import { choose } from './blocks';
 import { startOffice, type Office } from './office';
-import { button } from './pages';
+import { button, pressOnce } from './pages';
 
 /** An email address as the name gives that address to the user before its @. */
 type Colleague = (name: string, permission: string, ...groups: string[]) => Promise<Page>;
@@ -92,6 +92,5 @@ export async function answer(
   await openTask(page, title);
   if (reason) await page.getByLabel('Reason').fill(reason);
   await screenshot(page, `task-${title}-${label}`);
-  await button(page, label).click();
-  await expect(button(page, label)).toBeHidden();
+  await pressOnce(button(page, label));
 }

@@ -1,4 +1,4 @@
-import { expect, type Locator, type Page } from '@playwright/test';
+import { expect, type Locator, type Page, type Request } from '@playwright/test';
 
 export const workflowUrl = (namespace: string, id: string) =>
   `/n/${namespace}/workflow?id=${encodeURIComponent(id)}`;
@@ -34,9 +34,26 @@ export async function openAction(page: Page, name: string): Promise<Locator> {
   return page.getByRole('dialog');
 }
 
+/** Double-clicks a button that then disappears. Fails if that has made more than one request. */
+export async function pressOnce(target: Locator): Promise<void> {
+  const page = target.page();
+  const ids: string[] = [];
+  const onRequest = (request: Request) => {
+    // A change that takes several requests extends its ID for each.
+    const id = request.headers()['idempotency-key']?.slice(0, 36);
+    if (id && !ids.includes(id)) ids.push(id);
+  };
+
+  page.on('request', onRequest);
+  await target.dblclick();
+  await expect(target).toBeHidden();
+  page.off('request', onRequest);
+  expect(ids.slice(1)).toEqual([]);
+}
+
 /** Submits the open dialog, which enables its button only after a successful dry run. */
 export async function submit(page: Page, name: string | RegExp): Promise<void> {
-  await button(page.getByRole('dialog'), name).click();
+  await pressOnce(button(page.getByRole('dialog'), name));
   await expect(page.getByRole('dialog')).toBeHidden();
 }
 

@@ -1,8 +1,8 @@
 /** The two things that drafting needs first: a model, and its relay. */
 
-import { useMutation } from '@tanstack/react-query';
 import type { Schemas } from '../api/client';
 import { request } from '../api/request';
+import { useChange } from '../forms/useChange';
 import { Findings, findingsOf } from '../pages/definitions/Findings';
 import { useDenial } from '../shell/session';
 import { Button, CodeBlock, ErrorState, Notice } from '../ui';
@@ -37,7 +37,7 @@ export function RelaySetup({ relay, onDeployed }: { relay: Relay; onDeployed: ()
   const { namespace, model } = relay;
   const yaml = relaySource(relay);
   const denial = useDenial('deploy', namespace);
-  const deploy = useMutation({
+  const deploy = useChange({
     async mutationFn() {
       const deployment = await request('POST', '/v1/namespaces/{namespace}/definitions', {
         path: { namespace },

@@ -1,7 +1,7 @@
-import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { refresh } from '../api/queries';
 import { Button, Dialog, ErrorState } from '../ui';
+import { useChange } from './useChange';
 import { useRequestId } from './useRequestId';
 
 interface ActionDialogProps<Result> {
@@ -28,7 +28,7 @@ interface ActionDialogProps<Result> {
 export function ActionDialog<Result>(props: ActionDialogProps<Result>) {
   const { title, submitLabel, danger, values, send, onDone, onClose, children } = props;
   const { isUnsettled, sendOnce } = useRequestId();
-  const action = useMutation({
+  const action = useChange({
     mutationFn: () => sendOnce(values, send),
     onSuccess: onDone,
     onSettled: () => void refresh(),
@@ -40,7 +40,7 @@ export function ActionDialog<Result>(props: ActionDialogProps<Result>) {
     <Dialog
       title={title}
       onClose={onClose}
-      onSubmit={() => disabledReason || action.isPending || action.mutate()}
+      onSubmit={() => disabledReason || action.mutate()}
       footer={
         <>
           <div className="dialog-notes stack" aria-live="polite">

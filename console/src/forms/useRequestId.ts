@@ -2,19 +2,30 @@ import { useRef } from 'react';
 import { ApiError, newRequestId } from '../api/client';
 import { stringifyJson } from '../lib/json';
 
-/** Repeats the ID of a request whose outcome is unknown, if the same values are sent again. */
+interface Sent {
+  key: string;
+  requestId: string;
+  /** An attempt may have been applied, and none has had an answer since. */
+  isUnsettled: boolean;
+}
+
+/** Keeps the ID of a request for as long as its values stay the same, unless it was rejected. */
 export function useRequestId() {
-  const unsettled = useRef<{ key: string; requestId: string }>(undefined);
-  const isUnsettled = (values: unknown) => unsettled.current?.key === stringifyJson(values);
+  const last = useRef<Sent>(undefined);
+  const sentWith = (values: unknown) =>
+    last.current?.key === stringifyJson(values) ? last.current : undefined;
+  const isUnsettled = (values: unknown) => sentWith(values)?.isUnsettled ?? false;
+
   async function sendOnce<Result>(values: unknown, send: (requestId: string) => Promise<Result>) {
-    const requestId = (isUnsettled(values) && unsettled.current?.requestId) || newRequestId();
+    const requestId = sentWith(values)?.requestId ?? newRequestId();
+    const sent = { key: stringifyJson(values), requestId };
     try {
       const result = await send(requestId);
-      unsettled.current = undefined;
+      last.current = { ...sent, isUnsettled: false };
       return result;
     } catch (error) {
       if (error instanceof ApiError && error.outcome === 'unknown')
-        unsettled.current = { key: stringifyJson(values), requestId };
+        last.current = { ...sent, isUnsettled: true };
       throw error;
     }
   }

@@ -1,9 +1,9 @@
 /** The page of one of the caller's requests, with the tasks that it has for the caller. */
 
-import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { api, type Schemas } from '../api/client';
 import { refresh, useApi } from '../api/queries';
+import { useChange } from '../forms/useChange';
 import { allows } from '../shell/permissions';
 import { useSession } from '../shell/session';
 import { Button, Card, Dialog, ErrorState, Loaded, Notice, toast } from '../ui';
@@ -50,7 +50,7 @@ function OwnTask({ task, request, onDone }: TaskView & { onDone: () => void }) {
 
 function WithdrawDialog({ request, onClose }: { request: Request; onClose: () => void }) {
   const { namespace, id, title } = request;
-  const withdraw = useMutation({
+  const withdraw = useChange({
     mutationFn: () =>
       api.post('/v1/namespaces/{namespace}/requests/{id}/withdraw', { path: { namespace, id } }),
     onSuccess() {
@@ -99,6 +99,10 @@ function Content({ request }: { request: Request }) {
   const back = request.returns?.findLast(
     ({ returnedAt }) => !request.decisions?.some(({ decidedAt }) => decidedAt > returnedAt),
   );
+  const sender = request.decisions?.findLast(
+    ({ label, outdated }) => back?.label !== undefined && label === back.label && !outdated,
+  );
+  const reason = back?.reason ?? sender?.reason;
   // A task that replaces another keeps its entries, unless the other one was answered.
   const [answers, setAnswers] = useState<Record<string, number>>({});
   const tasks = request.tasks?.map((task) => {
@@ -119,7 +123,13 @@ function Content({ request }: { request: Request }) {
           {back && (
             <p className="wrap">
               Sent back by <bdi>{back.block}</bdi>
-              {back.reason && `: ${back.reason}`}
+              {sender && (
+                <>
+                  {' '}
+                  (<bdi>{sender.actor}</bdi>)
+                </>
+              )}
+              {reason && `: ${reason}`}
             </p>
           )}
           Your task is at the end of this page.

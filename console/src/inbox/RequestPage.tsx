@@ -1,6 +1,5 @@
 /** The form of a new request. */
 
-import { useMutation } from '@tanstack/react-query';
 import { useMemo } from 'react';
 import { useNavigate } from 'react-router';
 import { api, ApiError, newRequestId, type Schemas } from '../api/client';
@@ -11,6 +10,7 @@ import { defaultsOf, fieldErrorOf, requestFormOf } from '../forms/schema';
 import { SchemaForm } from '../forms/SchemaForm';
 import { submittedOf } from '../forms/submitted';
 import { useSubmit } from '../forms/uploads';
+import { useChange } from '../forms/useChange';
 import { valueAt } from '../lib/json';
 import { requestsLink } from '../shell/links';
 import { Button, ErrorState, Loaded, toast } from '../ui';
@@ -31,7 +31,7 @@ function RequestForm({ offer }: { offer: Schemas['RequestForm'] }) {
     `${namespace}/${definition}`,
     () => ({ requestId: newRequestId(), value: defaultsOf(form.fields) }),
   );
-  const submit = useMutation({
+  const submit = useChange({
     mutationFn() {
       setDraft(draft);
       // A draft can have fields that a newer form has dropped.

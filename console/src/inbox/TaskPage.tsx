@@ -1,10 +1,11 @@
 /** One human task: its data, its form, and the decision. Only a button changes anything. */
 
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { useEffect, useRef, useState } from 'react';
 import { Link, useNavigate, useSearchParams } from 'react-router';
 import { api, ApiError, type Schemas } from '../api/client';
 import { queryClient } from '../api/queries';
+import { useChange } from '../forms/useChange';
 import { inboxLink } from '../shell/links';
 import { allowsSomewhere } from '../shell/permissions';
 import { useSession } from '../shell/session';
@@ -81,7 +82,7 @@ function Task({ task, back, onOutdated }: TaskProps) {
     },
     onSettled: dropList,
   };
-  const claim = useMutation({
+  const claim = useChange({
     mutationFn: (action: 'claim' | 'release') =>
       api.post(`/v1/namespaces/{namespace}/tasks/{taskId}/${action}`, { path }),
     onSuccess: ({ state, actor }) => setClaimedBy(state === 'claimed' ? actor : undefined),

@@ -23,7 +23,7 @@ export function Root() {
       <Loaded query={query}>
         {(session) =>
           session ? (
-            <SessionContext value={session}>
+            <SessionContext key={session.name} value={session}>
               <Outlet />
             </SessionContext>
           ) : (
