@@ -1,6 +1,5 @@
 /** The form and the buttons of a human task, for a candidate or a requester. */
 
-import { useMutation } from '@tanstack/react-query';
 import { useMemo, useRef, useState, type ReactNode } from 'react';
 import { flushSync } from 'react-dom';
 import { computedOf } from '../forms/computed';
@@ -8,6 +7,7 @@ import { useFormDraft } from '../forms/drafts';
 import { defaultOf, fieldErrorOf, type FormField } from '../forms/schema';
 import { SchemaForm } from '../forms/SchemaForm';
 import { useSubmit } from '../forms/uploads';
+import { useChange } from '../forms/useChange';
 import { useRequestId } from '../forms/useRequestId';
 import { stringifyJson } from '../lib/json';
 import { Button, Dialog, ErrorState, Notice, toast } from '../ui';
@@ -50,10 +50,11 @@ export function useDecision(view: TaskView, { send, ...callbacks }: DecisionOpti
   const parts = useMemo(() => decisionFormOf(task.form), [task.form]);
   const { form } = parts;
   const [value, setValue, discardDraft] = useEntries(task.id, form);
-  const mutation = useMutation({
+  const mutation = useChange({
     mutationFn(answer: Answer) {
       const data = dataOf(form, answer, value, task.requiredToReject);
-      return sendOnce(data, (requestId) => send({ data, revision: seen.task.revision }, requestId));
+      const body = { data, revision: seen.task.revision };
+      return sendOnce([task.id, body], (requestId) => send(body, requestId));
     },
     onSuccess(_, answer) {
       discardDraft();
@@ -118,7 +119,10 @@ export function DecisionForm({ decision, problem, closed, isBusy, onDone }: Deci
   const rejection = useMemo(() => form && fieldErrorOf(form, error), [form, error]);
   const decide = (answer: Answer) => {
     flushSync(() => setPressed(answer));
-    void submit(element.current, () => mutation.mutate(answer, { onSuccess: onDone }));
+    const send = () => mutation.mutate(answer, { onSuccess: onDone });
+    // Giving up sends no entry, so an invalid one is no obstacle.
+    if (answer.givesUp) send();
+    else void submit(element.current, send);
   };
   const ownError = rejection ? 'The task is still open. Correct the marked field.' : error;
   // Enter in a field must not choose an answer.

@@ -2,7 +2,7 @@
 
 import { GIVE_UP, SUBMIT_AGAIN } from '../designer/model/process';
 import { applyRules } from '../forms/conditions';
-import { formOf, type FormField } from '../forms/schema';
+import { defaultsOf, formOf, type FormField } from '../forms/schema';
 import { submittedOf } from '../forms/submitted';
 import { plainText } from '../lib/format';
 import { isObject } from '../lib/json';
@@ -93,6 +93,20 @@ function isBlank(value: unknown): boolean {
   );
 }
 
+/**
+ * Returns the entries with which giving up changes nothing. A process keeps a required value that
+ * the answer omits, but it empties an optional one, and one that the form then hides.
+ */
+function unchanged(form: FormField): Record<string, unknown> {
+  const defaults = defaultsOf(form.fields);
+  const { required } = applyRules(form.rules, { answer: SUBMIT_AGAIN });
+  const hiddenCount = (value: unknown) => applyRules(form.rules, value).hidden.length;
+  const isNeeded = (name: string) =>
+    !required.includes(name) ||
+    hiddenCount({ ...defaults, [name]: undefined }) !== hiddenCount(defaults);
+  return Object.fromEntries(Object.entries(defaults).filter(([name]) => isNeeded(name)));
+}
+
 export function dataOf(
   form: FormField | undefined,
   answer: Answer,
@@ -101,6 +115,8 @@ export function dataOf(
 ): unknown {
   if (!form) return value;
   if (!answer.member) return submittedOf(form, value);
+  if (answer.givesUp) return submittedOf(form, { ...unchanged(form), ...answer.member });
+
   const members = Object.entries(isObject(value) ? value : {}).filter(
     ([name, member]) =>
       !isRejection(answer) || (requiredToReject?.includes(name) ?? true) || !isBlank(member),

@@ -35,18 +35,71 @@ export function differencesOf(seen: TaskView, current: TaskView): Difference[] {
   });
 }
 
-/** Keeps what was typed over the defaults `base`. Every other field takes its current default. */
+/** Returns the index in `rows` of each row of `base` that is still there. Rows have no IDs. */
+function positionsOf({ fields }: FormField, base: unknown[], rows: unknown[]): Map<number, number> {
+  const cellsOf = (row: unknown) =>
+    fields.length > 0 ? fields.map(({ name }) => valueAt(row, name)) : [row];
+  const textsOf = (row: unknown) => cellsOf(row).map((cell) => stringifyJson(cell ?? null));
+  const [before, after] = [base.map(textsOf), rows.map(textsOf)];
+  const distance = (from: number, to: number) =>
+    after[to]?.filter((cell, at) => cell !== before[from]?.[at]).length ?? Infinity;
+
+  const positions = new Map<number, number>();
+  const free = new Set(rows.keys());
+  const pair = (limit: number, candidatesOf: (from: number) => Iterator<number>) => {
+    for (const from of base.keys().filter((each) => !positions.has(each))) {
+      const fits = (to: number) => free.has(to) && distance(from, to) <= limit;
+      const to = Iterator.from(candidatesOf(from)).find(fits);
+      if (to !== undefined && free.delete(to)) positions.set(from, to);
+    }
+  };
+
+  // The most similar rows come first. One that shares no cell can only have stayed in its place.
+  const width = Math.max(fields.length, 1);
+  for (let limit = 0; limit <= width; limit++) {
+    pair(limit, (from) => [from].values());
+    if (limit < width) pair(limit, () => free.values());
+  }
+  return positions;
+}
+
+/** A row that either side has removed is gone, and those that either has added are there. */
+function rebasedRows(item: FormField, typed: unknown[], base: unknown[], current: unknown[]) {
+  const origins = new Map([...positionsOf(item, base, typed)].map(([from, to]) => [to, from]));
+  const positions = positionsOf(item, base, current);
+  const rows = typed.flatMap((row, at) => {
+    const from = origins.get(at);
+    if (from === undefined) return [row];
+
+    const to = positions.get(from);
+    return to === undefined ? [] : [rebased(item, row, base[from], current[to])];
+  });
+
+  const known = new Set(positions.values());
+  return [...rows, ...current.filter((_, at) => !known.has(at))];
+}
+
+/** Keeps what was typed over the value `base`. Every other member and cell is that of `current`. */
 export function rebased(
-  form: FormField,
+  field: FormField,
   typed: unknown,
   base: unknown,
-  defaults: unknown,
+  current: unknown,
 ): unknown {
-  if (form.kind !== 'object' || !isObject(typed)) return typed;
+  if (field.isReadOnly) return current;
+  if (field.kind === 'object' && isObject(typed) && !isSame(typed, base)) {
+    const members = field.fields.map((member) => {
+      const [own, old, now] = [typed, base, current].map((each) => valueAt(each, member.name));
+      return [member.name, rebased(member, own, old, now)] as const;
+    });
+    const all = { ...(isObject(current) && current), ...Object.fromEntries(members) };
+    return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
+  }
+  if (isSame(typed, base)) return current;
+  if (isSame(current, base) || !field.item) return typed;
 
-  const members = form.fields.map(({ name, isReadOnly }) => {
-    const isTyped = !isReadOnly && !isSame(typed[name], valueAt(base, name));
-    return [name, isTyped ? typed[name] : valueAt(defaults, name)] as const;
-  });
-  return Object.fromEntries(members.filter(([, value]) => value !== undefined));
+  const [own = [], old = [], now = []] = [typed, base, current].map((each): unknown[] =>
+    Array.isArray(each) ? each : [],
+  );
+  return rebasedRows(field.item, own, old, now);
 }
