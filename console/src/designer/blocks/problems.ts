@@ -2,7 +2,7 @@
 import { memoized } from '../../lib/memoized';
 import { doubtful, isAccepted } from '../model/acceptance';
 import { adoptionNotes } from '../model/adopt';
-import { doubtfulSteps, mistakesOf, type Mistake } from '../model/check';
+import { doubtfulSteps, mistakesOf, roundedAmounts, type Mistake } from '../model/check';
 import { closingMistakes } from '../model/closing';
 import { approvalWarnings } from '../model/decisions/approvals';
 import { outdatedByCorrection } from '../model/decisions/corrections';
@@ -39,6 +39,7 @@ const warningsOf = memoized((design: Design) => [
   ...unfinishedBlocks(design),
   ...unseenEntries(design),
   ...negativeAmounts(design),
+  ...roundedAmounts(design),
   ...doubtfulSteps(design),
   ...doubtfulEndings(design),
 ]);

@@ -3,13 +3,15 @@
 import { doubtful } from './acceptance';
 import { hasBody, hasFile, namesIn, sentField } from './bodies';
 import { hasLinks, REQUEST_OUTCOME } from './facts';
-import { checkFormula, FormulaError } from './formula';
+import { checkFormula, currencyOf, FormulaError } from './formula';
 import {
   DONE,
+  FIELD_TYPES,
   isAsked,
   isComputed,
   isDownload,
   isNumeric,
+  isOrdered,
   isScalar,
   REQUEST,
   type Action,
@@ -64,12 +66,24 @@ interface At extends Pick<Place, 'records'> {
 const isBlank = (text: string) => text.trim() === '';
 const repeated = (texts: string[]) => texts.find((text, at) => texts.indexOf(text) < at);
 
+/** As text, 80 is above 500. */
+const unordered = ({ label, type }: Field) =>
+  `${label} has the type ${FIELD_TYPES[type]}, so it cannot be above or below a value.`;
+
+/** For a text, such a cell would match only its own characters. */
+const RANGE = /^\s*([<>]=?\s*-?\d|-?[\d.]+ to -?[\d.]+\s*$)/;
+
 function checkTable(field: Field, fields: Field[], report: Report): void {
   if (!field.table) return;
   const { inputs, rows, otherwise } = field.table;
   const columns = inputs.flatMap((input) => fields.find(({ key }) => key === input) ?? []);
   if (columns.length < inputs.length) return report('Its table uses a field that was removed.');
   if (inputs.length === 0) return report('Choose the fields on which its table depends.');
+
+  const isText = (column: Field) => !isOrdered(column) && !column.options && !column.optionsFrom;
+  for (const [at, column] of columns.entries())
+    if (isText(column) && rows.some(({ cells }) => RANGE.test(cells[at] ?? '')))
+      report(unordered(column));
 
   const parsed = rows.map(({ cells }) => columns.map((each, at) => cellOf(each, cells[at] ?? '')));
   parsed.forEach((cells, index) => {
@@ -180,7 +194,8 @@ function checkCondition({ tests }: Condition, at: At): void {
     const field = reach(ref, at);
     if (!field || is === 'empty' || is === 'filled') continue;
 
-    if ((is === 'has') !== (field.type === 'choices'))
+    if (/[<>]/.test(is) && !isOrdered(field)) at.report(unordered(field));
+    else if ((is === 'has') !== (field.type === 'choices'))
       at.report(`Choose a comparison that fits ${field.label}.`);
     else checkValue(is === 'has' ? { ...field, type: 'choice' } : field, value, at);
   }
@@ -352,6 +367,20 @@ export function mistakesOf(process: Process): Mistake[] {
   checkTemplate(process.outcome, at);
 
   return [...new Map(mistakes.map((each) => [`${each.block} ${each.message}`, each])).values()];
+}
+
+/** Returns the whole numbers whose formulas drop the cents of an amount. */
+export function roundedAmounts({ records, process }: { records: Records; process: Process }) {
+  const inFields = (fields: Field[]): Mistake[] =>
+    fields.flatMap((field) => {
+      const currency =
+        field.type === 'integer' && field.formula && currencyOf(field, fields, process.zone);
+      if (!currency) return inFields(field.columns ?? []);
+
+      const message = `${field.label}: It rounds an amount to whole ${currency}. To keep the cents, give it the type Money.`;
+      return { ...doubtful('', 'rounded', [field.key], message), block: undefined };
+    });
+  return inFields(records.get(REQUEST) ?? []);
 }
 
 /** Returns the settings of steps that work only with an unusual service or unusual user names. */

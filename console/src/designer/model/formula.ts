@@ -321,6 +321,12 @@ function compile(formula: Formula, zone: string): Value {
   return arithmetic(op, numberOf(left), numberOf(right));
 }
 
+/** Returns the currency in which a valid formula calculates, if it has one. */
+export function currencyOf(field: Field, fields: Field[], zone: string): string | undefined {
+  const value = compile(parseFormula(field.formula ?? '', fields), zone);
+  return value.kind === 'number' ? value.currency : undefined;
+}
+
 /** Returns an expression whose input is the record, or throws a `FormulaError`. */
 export function formulaJq(field: Field, fields: Field[], zone: string): string {
   const value = compile(parseFormula(field.formula ?? '', fields), zone);

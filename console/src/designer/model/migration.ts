@@ -4,9 +4,11 @@
 // every formula again. The engine sees which of these updates change something. Each filter here
 // takes a record or a row, which was `$old` before the migration.
 import { isObject, valueAt } from '../../lib/json';
+import { inRows, isCarrier } from './decisions/edits';
 import { inputsOf } from './formula';
 import { DONE, isAsked, isComputed, type Block, type Field, type Process } from './process';
 import { computedInOrder, computedJq, isRequired, withDefinitions } from './record';
+import { retypingChecks } from './retyping';
 import { stageAt } from './stages';
 import { FORM_MARK, partName } from './taskNames';
 import { allBlocks, hasAnswer, isApproval, ownBlocks, placesOf, type Records } from './tree';
@@ -40,13 +42,10 @@ function updatesOf(fields: Field[], zone: string): Update[] {
     (field) => `${field.key}: ${field.type === 'list' && isAsked(field) ? '[]' : 'null'}`,
   );
   const ofRows = fields.flatMap(({ key, label, columns }) =>
-    (columns ? updatesOf(columns, zone) : []).map(({ filter, value }) => {
-      const rows = `[.${key} | to_entries[] | $old.${key}[.key] as $old | .value | ${filter}]`;
-      return {
-        filter: `if .${key} then . + {${key}: ${rows}} else . end`,
-        value: value && { title: `${label}: ${value.title}`, path: `.${key}[]? | ${value.path}` },
-      };
-    }),
+    (columns ? updatesOf(columns, zone) : []).map(({ filter, value }) => ({
+      filter: inRows(key, filter),
+      value: value && { title: `${label}: ${value.title}`, path: `.${key}[]? | ${value.path}` },
+    })),
   );
   const computed = computedInOrder(fields).map((field) => ({
     filter: computing(field, fields, zone),
@@ -105,6 +104,8 @@ function requiredKeys(fields: Field[]): Set<string> {
 
 export function onMigrateOf(process: Process, records: Records) {
   const hook = { required: [] as string[], optional: [] as string[], updates: [] as object[] };
+  hook.updates.push(...retypingChecks(process.fields).map((as) => ({ as })));
+
   const isApproved = approvedJq(process);
   for (const [name, all] of records) {
     const fields = all.filter(({ key, source }) => !key.includes('.') && !source);
@@ -122,7 +123,10 @@ export function onMigrateOf(process: Process, records: Records) {
   return hook;
 }
 
-/** `onMigrate` is not part of the format: older designs have none, and each edit writes it again. */
+/**
+ * `onMigrate` and the carrying filters of `onSet` are not part of the format: older designs have
+ * none, and each edit writes them again.
+ */
 export function withoutOnMigrate(definition: unknown): unknown {
   const document = valueAt(definition, 'document');
   const metadata = valueAt(document, 'metadata');
@@ -131,5 +135,6 @@ export function withoutOnMigrate(definition: unknown): unknown {
     return definition;
 
   const pawl = Object.fromEntries(Object.entries(options).filter(([key]) => key !== 'onMigrate'));
+  if (Array.isArray(pawl.onSet)) pawl.onSet = pawl.onSet.filter((jq) => !isCarrier(jq));
   return { ...definition, document: { ...document, metadata: { ...metadata, pawl } } };
 }

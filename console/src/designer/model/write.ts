@@ -552,7 +552,7 @@ export function write(process: Process, base: unknown, problems?: string[]): Mem
   const pawl = merged(valueAt(metadata, 'pawl'), {
     // Blocks are always safe. An older design keeps the word, so that its text stays the same.
     defaults: valueAt(metadata, 'pawl', 'defaults') === 'safe' ? 'safe' : undefined,
-    onSet: process.format === 1 ? undefined : onSetJq(records, zone),
+    onSet: process.format === 1 ? undefined : onSetJq(records, zone, hasSnapshots),
     onMigrate: process.format === 1 ? undefined : onMigrateOf(process, records),
     request: requestOf(process, scope),
     schedule: schedule && { timeZone: zone, overlap: 'skip' },

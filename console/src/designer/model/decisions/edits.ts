@@ -20,13 +20,16 @@ function fieldFilter(field: Field, fields: Field[], zone: string, isRow: boolean
   return `if $old and ${involved} == ($old | ${involved}) then . else ${computed} end`;
 }
 
+/** Applies a filter to each row of a list. */
+export function inRows(key: string, filter: string): string {
+  const rows = `[.${key} | to_entries[] | $old.${key}[.key] as $old | .value | ${filter}]`;
+  return `if .${key} then . + {${key}: ${rows}} else . end`;
+}
+
 /** The rows come first, because a total reads their computed columns. */
 function filtersOf(fields: Field[], zone: string, isRow = false): string[] {
   const ofRows = fields.flatMap(({ key, columns = [] }) =>
-    filtersOf(columns, zone, true).map((filter) => {
-      const rows = `[.${key} | to_entries[] | $old.${key}[.key] as $old | .value | ${filter}]`;
-      return `if .${key} then . + {${key}: ${rows}} else . end`;
-    }),
+    filtersOf(columns, zone, true).map((filter) => inRows(key, filter)),
   );
   return [
     ...ofRows,
@@ -34,13 +37,32 @@ function filtersOf(fields: Field[], zone: string, isRow = false): string[] {
   ];
 }
 
+const EDITED = 'as $edited';
+
+/** An edit also reaches the snapshots and prefills, or "Send back" would bring the old value back. */
+const CARRY =
+  `. as $new | [keys[] | select($new[.] != $old[.])] ${EDITED} | with_entries(` +
+  'if (.key | endswith("_before")) and .value != null ' +
+  'then .value |= with_entries(if .key | IN($edited[]) then .value = $new[.key] else . end) ' +
+  'elif .key | IN($edited[] + "_entry") then .value = null else . end)';
+
+function carriers(fields: Field[]): string[] {
+  const ofRows = fields.flatMap(({ key, columns = [], outcomes }) =>
+    outcomes ? carriers(columns).map((filter) => inRows(key, filter)) : [],
+  );
+  return [...ofRows, CARRY];
+}
+
+/** The carrying filters are not part of the format: older designs have none. */
+export const isCarrier = (jq: unknown) => typeof jq === 'string' && jq.includes(EDITED);
+
 /** An edit can name only some fields of a record. The others keep their values. */
 const MERGE = '$old + .';
 
 /** Returns one expression for each computed field, because an expression has a limited size. */
-export function onSetJq(records: Records, zone: string): string[] {
+export function onSetJq(records: Records, zone: string, hasSnapshots: boolean): string[] {
   return [...records].flatMap(([name, fields]) =>
-    [MERGE, ...filtersOf(fields, zone)].map((filter) => {
+    [MERGE, ...filtersOf(fields, zone), ...(hasSnapshots ? carriers(fields) : [])].map((filter) => {
       const changed = `. + {${name}: (.${name} | ${filter})}`;
       return withDefinitions(
         `$context.${name} as $old | if .${name} == $old then . else ${changed} end`,
