@@ -1,4 +1,3 @@
-import { useMutation } from '@tanstack/react-query';
 import { useContext, useMemo, useState } from 'react';
 import { Link } from 'react-router';
 import type { Schemas } from '../api/client';
@@ -6,6 +5,7 @@ import { useVersions } from '../api/definitions';
 import { refresh } from '../api/queries';
 import { request } from '../api/request';
 import { stringAt } from '../diagram/graph';
+import { useChange } from '../forms/useChange';
 import { plural } from '../lib/format';
 import { useDebounced } from '../lib/hooks';
 import { compareVersions } from '../lib/versions';
@@ -24,6 +24,7 @@ import { sourceOf, useDeployed } from './deployed';
 import { applyChanges, type Change } from './edit/changes';
 import { encodeLike } from './edit/encoding';
 import { EditError, type Source } from './edit/source';
+import { titleIn } from './names';
 import { TYPING_PAUSE_MS, type Problem } from './useLint';
 import { overwriteWarning, proposeVersion } from './versions';
 
@@ -125,7 +126,7 @@ export function DeployDialog({
   const candidate = useMemo(() => withVersion(source, version), [source, version]);
   const compared = useDebounced(candidate.text, TYPING_PAUSE_MS);
 
-  const deploy = useMutation({
+  const deploy = useChange({
     mutationFn: async (text: string) =>
       (await request('POST', '/v1/namespaces/{namespace}/definitions', {
         path: { namespace },
@@ -164,18 +165,24 @@ export function DeployDialog({
   const isOlder = highest !== undefined && compareVersions(version, highest) < 0;
   const warning = isOlder ? undefined : overwriteWarning(`${namespace}/${name}`, highest, basedOn);
   const readError = versions.error ?? base.error;
+
+  // An analyst knows a process by its title, and does not choose its name.
+  const [title, deployedTitle] = [titleIn(source.value), titleIn(base.data?.definition)];
+  const isRetitled = process !== undefined && base.data !== undefined && title !== deployedTitle;
+  const isOwn = basedOn?.startsWith(`${namespace}/${name}@`) ?? false;
+  const taken =
+    isRetitled && !isOwn
+      ? `The process "${deployedTitle}" already has the name ${name}. Rename this one.`
+      : undefined;
+  const hindrance =
+    isLoading || base.isLoading ? 'Loading the versions.' : (taken ?? problem ?? obstacle);
   const footer = (
     <>
       {problems.length > 0 && (
         <Badge tone="warning">{plural(problems.length, 'open problem')}</Badge>
       )}
       <Button onClick={onClose}>Cancel</Button>
-      <Button
-        type="submit"
-        variant="primary"
-        busy={deploy.isPending}
-        disabledReason={isLoading ? 'Loading the versions.' : (problem ?? obstacle)}
-      >
+      <Button type="submit" variant="primary" busy={deploy.isPending} disabledReason={hindrance}>
         Deploy {version}
       </Button>
     </>
@@ -185,13 +192,19 @@ export function DeployDialog({
       title={`Deploy ${name}`}
       wide={highest !== undefined || process !== undefined}
       onClose={onClose}
-      onSubmit={() => candidate.text !== undefined && deploy.mutate(candidate.text)}
+      onSubmit={() => candidate.text !== undefined && !hindrance && deploy.mutate(candidate.text)}
       footer={footer}
     >
       {deploy.error && (
         <ErrorState error={deploy.error} title="The deployment failed. Your draft is unchanged." />
       )}
-      {warning && (
+      {taken && <ErrorState error={taken} />}
+      {isRetitled && isOwn && (
+        <Notice tone="warning" title={`This replaces "${deployedTitle}"`}>
+          To keep both processes, choose Make a copy in the File menu, and deploy the copy.
+        </Notice>
+      )}
+      {warning && !taken && (
         <Notice tone="warning" title={`This may revert changes of ${highest}`}>
           {warning}
         </Notice>

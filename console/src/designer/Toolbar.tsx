@@ -11,10 +11,11 @@ import { CookbookDialog } from './CookbookDialog';
 import { DeployDialog } from './DeployDialog';
 import { draftOf, emptyBlocks, emptyDefinition, isStored, type Draft } from './drafts';
 import { DraftsDialog } from './DraftsDialog';
-import { hasMixedLineEnds } from './edit/encoding';
+import { encodeLike, hasMixedLineEnds } from './edit/encoding';
 import { styleOf } from './edit/render';
 import type { Editor, Snapshot } from './editor';
 import { isDesigned } from './model/marker';
+import { copiedText } from './names';
 import { pickFile } from './pickFile';
 import { obstacleOf } from './obstacle';
 import type { Lint } from './useLint';
@@ -82,6 +83,12 @@ export function Toolbar({
       onSelect: () => download(`${name}.${styleOf(good).isJson ? 'json' : 'yaml'}`, draft.file),
     },
   ];
+  if (!source.error)
+    menu.splice(2, 0, {
+      label: 'Make a copy',
+      icon: 'copy',
+      onSelect: () => open(draftOf(draft.namespace, encodeLike(draft.file, copiedText(source)))),
+    });
   // Only a user who already works with plain tasks is offered more of them.
   if (!isDesigned(good.value) && !source.error)
     menu.push(

@@ -22,6 +22,20 @@ export function useDebounced<T>(value: T, delayMs: number): T {
   return settled;
 }
 
+const savers = new Set<() => void>();
+// These listeners precede the router's, which removes the page's fields immediately.
+if (typeof document !== 'undefined')
+  for (const name of ['pagehide', 'popstate'])
+    window.addEventListener(name, () => [...savers].forEach((save) => save()));
+
+/** Calls `save` when the page is closed, reloaded, or left by Back, none of which blurs a field. */
+export function useLeaving(save: () => void): void {
+  useEffect(() => {
+    savers.add(save);
+    return () => void savers.delete(save);
+  });
+}
+
 /** Keeps a piece of state in the URL, so that a link or a reload restores it. */
 export function useSearchParam(name: string, fallback = ''): [string, (value: string) => void] {
   const [params, setParams] = useSearchParams();

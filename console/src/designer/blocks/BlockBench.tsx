@@ -41,6 +41,7 @@ import {
   withIds,
   type Slot,
 } from '../model/tree';
+import { nameFor, titleIn } from '../names';
 import { AddTaskDialog, Palette } from '../Palette';
 import { Problems } from '../Problems';
 import type { Template, TemplateGroups } from '../templates';
@@ -76,28 +77,11 @@ for (const [name, { group, hint }] of Object.entries(PALETTE))
     ...ICONS[name as Offered],
   });
 
-const NAME_MAX = 63;
-
-const slugOf = (title: string) =>
-  (
-    title
-      .normalize('NFKD')
-      .replace(/\p{M}/gu, '')
-      .toLowerCase()
-      .match(/[a-z\d]+/g) ?? ['untitled']
-  )
-    .join('-')
-    .slice(0, NAME_MAX)
-    .replace(/-$/, '');
-
 /** The cluster does not know the address of its console, so the first link saves it. */
 const withOrigin = (process: Process): Process =>
   process.origin === undefined && hasLinks(process)
     ? { ...process, origin: location.origin }
     : process;
-
-const titleIn = (definition: unknown) =>
-  stringAt(definition, ['document', 'title']) ?? stringAt(definition, ['document', 'name']) ?? '';
 
 export function BlockBench(props: OpenDraft & { process: Process }) {
   const { editor, save, process: stored } = props;
@@ -192,7 +176,7 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
   const name = stringAt(good.value, ['document', 'name']) ?? '';
   const rename = (title: string) => {
     // A deployed process keeps its name, or its next version would be another process.
-    const names = { title: title.trim(), name: draft.basedOn ? name : slugOf(title) };
+    const names = { title: title.trim(), name: draft.basedOn ? name : nameFor(title) };
     const set = (base: unknown, [key, value]: [string, string]) =>
       applyToValue(base, { op: 'set', path: ['document', key], value });
     if (names.title !== '') edit(process, Object.entries(names).reduce(set, good.value));

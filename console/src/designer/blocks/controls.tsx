@@ -1,5 +1,6 @@
 // The controls of the inspectors. A text is applied on Enter, or when its field loses the focus.
 import { useRef, useState, type ReactNode } from 'react';
+import { useLeaving } from '../../lib/hooks';
 import { doubtfulReading, numberText, readNumber } from '../../lib/numbers';
 import { Button, Checkbox, Field, Input, Select, TextArea } from '../../ui';
 import type { Available } from '../model/availability';
@@ -33,6 +34,7 @@ export function TextField(props: TextProps) {
     setTyped(undefined);
     if (next !== value) onChange(next);
   };
+  useLeaving(() => apply(text));
   const insert = (insertion: string) => {
     const at = Math.min(cursor.current ?? Infinity, text.length);
     cursor.current = at + insertion.length;

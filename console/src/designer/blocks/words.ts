@@ -97,7 +97,7 @@ export function markWords({ kind }: Block, branch: Branch, fields: Named[]): str
   return skipsAnswer ? `${words} → Continue without an answer` : words;
 }
 
-function conditionWords({ any, tests }: Condition, fields: Named[]): string {
+export function conditionWords({ any, tests }: Condition, fields: Named[]): string {
   const words = tests.map(({ field, is, value }) => {
     const other = is === 'empty' || is === 'filled' ? '' : ` ${valueWords(field, value, fields)}`;
     return `${nameOf(field, fields)} ${COMPARISONS[is]}${other}`;

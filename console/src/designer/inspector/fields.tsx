@@ -2,7 +2,6 @@
 import {
   createContext,
   useContext,
-  useEffect,
   useId,
   useRef,
   useState,
@@ -10,6 +9,7 @@ import {
   type ReactNode,
 } from 'react';
 import { valueAt, type Path, type Task } from '../../diagram/graph';
+import { useLeaving } from '../../lib/hooks';
 import { Checkbox, Field, Input, Select, TextArea } from '../../ui';
 import { useDesigner } from '../context';
 import { Chips } from '../controls/Chips';
@@ -148,11 +148,7 @@ export function TextField({
       field,
     );
   };
-  // Closing or reloading the page does not blur the field.
-  useEffect(() => {
-    window.addEventListener('pagehide', commit);
-    return () => window.removeEventListener('pagehide', commit);
-  });
+  useLeaving(commit);
   const control = {
     className: props.isCode ? 'mono' : undefined,
     value: text,
