@@ -10,6 +10,7 @@ const TONES: Record<Operation['state'], Tone> = {
   completed: 'success',
   failed: 'danger',
   cancelled: 'neutral',
+  compensated: 'warning',
 };
 
 const keyOf = ({ id }: Operation) => id;

@@ -50,3 +50,13 @@ test('an open operation counts its failed attempts', () => {
     { state: 'open', failures: { count: 2, error: { detail: 'last' } } },
   ]);
 });
+
+test('a step whose compensation has completed is compensated', () => {
+  const events = [1, 2].map((id) => ({ command: 'step', id, name: 'book' }));
+  const operations = operationsOf([
+    { event: 'turn-accepted', time: '', value: { events } },
+    ...[1, 2].map((id) => ({ event: 'step-completed', time: '', items: [id], step: id })),
+    { event: 'compensation-step-completed', time: '', items: [2] },
+  ]);
+  expect(operations.map(({ state }) => state)).toEqual(['completed', 'compensated']);
+});

@@ -11,7 +11,7 @@ export interface Operation {
   line: string | undefined;
   time: string;
   arguments: unknown;
-  state: 'open' | 'completed' | 'failed' | 'cancelled';
+  state: 'open' | 'completed' | 'failed' | 'cancelled' | 'compensated';
   /** Its result or its error. */
   outcome?: unknown;
   /** Its failed attempts, and the error of the last one. */
@@ -47,9 +47,11 @@ export function operationsOf(history: readonly Recorded[]): Operation[] {
 
   const compensations = new Set<number | undefined>();
   const results = new Map<unknown, unknown>();
+  const compensated = new Set<number | undefined>();
   for (const { event, time, value, items, step, detail } of history) {
     if (event === 'step-scheduled' && detail === DETAIL.COMPENSATION) compensations.add(step);
     if (COMPLETIONS.includes(event) && !compensations.has(step)) results.set(items?.[0], value);
+    if (event === 'compensation-step-completed') compensated.add(items?.[0]);
 
     const failed =
       event === 'step-failed' && !compensations.has(step) && operations.get(items?.[0]);
@@ -81,5 +83,7 @@ export function operationsOf(history: readonly Recorded[]): Operation[] {
 
   // A function that fails, or that has no worker, has not received its last results in any turn.
   for (const [id, result] of results) close(operations.get(id), 'completed', result);
-  return [...operations.values()];
+  return [...operations.values()].map((operation) =>
+    compensated.has(operation.id) ? { ...operation, state: 'compensated' } : operation,
+  );
 }

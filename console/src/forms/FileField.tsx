@@ -41,6 +41,8 @@ export function FileField({ label, hint, required, error, value, onChange }: Fil
 
   async function send(file: File): Promise<void> {
     chosen.current = file;
+    if (file.size === 0) return setUpload({ file, failure: 'This file is empty.' });
+
     setUpload({ file });
     try {
       const options = { path: { namespace }, query: { name: file.name }, file };

@@ -29,11 +29,11 @@ test.each([
 ])('%s reads %s', (locale, text, value) => expect(readNumber(text, locale)).toEqual({ value }));
 
 test.each([
-  ['de', ['1.250'], '1250 or 1,250.'],
+  ['de', ['1.250'], '1250 for the thousands, or 1,25 if'],
   ['fr', ['-12.000'], 'two ways'],
   ['de', ['1,250.50', '1.25,5', '1,2,3', '1.250 000'], 'such as 1250 or 12,5'],
   ['de-CH', ['1,250.5'], 'such as 1250 or 12.5'],
-  ['en', ['1,250'], '1250 or 1.250.'],
+  ['en', ['1,250'], '1250 for the thousands, or 1.25 if'],
   [
     'en',
     ['12,50', '0,250', '1 2', '', '.', '+-1', '0x10', '2²', '5%', 'Infinity'],

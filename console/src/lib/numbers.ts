@@ -63,8 +63,11 @@ export function readNumber(typed: string, locale?: string): Reading<Numeric> {
     .replace(/^\+(?!-)/, '')
     .replace('٫', decimal);
   if (isAmbiguous(text, locale)) {
-    const readings = `${text.replace(/[.,]/, '')} or ${text.replace(/[.,]/, decimal)}`;
-    return { error: `${text} can be read in two ways. Enter a number such as ${readings}.` };
+    // With its zeros, the smaller reading would look like the larger one in another notation.
+    const larger = text.replace(/[.,]/, '');
+    const smaller = numberText(Number(text.replace(',', '.')), locale);
+    const advice = `Enter ${larger} for the thousands, or ${smaller} if the separator marks decimals.`;
+    return { error: `${text} can be read in two ways. ${advice}` };
   }
   const [whole = '', ...fraction] = text.split(decimal);
   const [, thousands, separator = thousands] = GROUPED.exec(whole) ?? [];

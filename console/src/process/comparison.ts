@@ -1,9 +1,21 @@
 // Compares two versions of a process by their blocks and fields.
+import { designOf, namedFields, type Named } from '../designer/blocks/context';
+import { conditionWords, timeWords, withNames } from '../designer/blocks/words';
 import { isEqual } from '../designer/edit/changes';
-import type { Block, Branch, Field, Process } from '../designer/model/process';
+import {
+  FIELD_TYPES,
+  type Block,
+  type Branch,
+  type Condition,
+  type Field,
+  type FieldType,
+  type Process,
+  type Time,
+} from '../designer/model/process';
 import { placesOf, type Place } from '../designer/model/tree';
 import { sentence } from '../lib/format';
 import { isObject, valueAt } from '../lib/json';
+import { spacedNumber } from '../lib/numbers';
 
 export interface Change {
   change: 'added' | 'removed' | 'moved' | 'changed';
@@ -32,16 +44,41 @@ const WORDS: Partial<Record<string, string>> = {
   request: 'page of a request',
   show: 'shown fields',
   today: 'allowed dates',
+  when: 'condition',
   zone: 'time zone',
 };
 
-function settingsChanged(before: object, after: object, ...ignored: string[]): string[] {
+/** The fields of the old and of the new version. */
+type Names = [Named[], Named[]];
+
+/** Returns undefined for a setting that has no short form. */
+function valueWords(key: string, value: unknown, fields: Named[]): string | undefined {
+  if (value === undefined || value === '') return 'none';
+  if (key === 'when' || key === 'until') return conditionWords(value as Condition, fields);
+  if (key === 'time') return timeWords(value as Time, fields);
+  if (key === 'type' && Object.hasOwn(FIELD_TYPES, value as string))
+    return FIELD_TYPES[value as FieldType];
+  if (typeof value === 'number') return spacedNumber(value);
+  if (typeof value === 'string') return withNames(value, fields);
+  if (!['groups', 'users', 'options'].includes(key)) return undefined;
+  return withNames((value as string[]).join(', '), fields) || 'none';
+}
+
+function settingsChanged(
+  before: object,
+  after: object,
+  names: Names,
+  ...ignored: string[]
+): string[] {
   return Object.keys({ ...before, ...after }).flatMap((key) => {
     const [old, now] = [valueAt(before, key), valueAt(after, key)];
     if (ignored.includes(key) || isEqual(old, now)) return [];
-    if (key === 'action' && isObject(old) && isObject(now)) return settingsChanged(old, now);
+    if (key === 'action' && isObject(old) && isObject(now)) return settingsChanged(old, now, names);
     if (key === 'title' || key === 'label') return `was “${String(old)}”`;
-    return WORDS[key] ?? sentence(key).toLowerCase();
+
+    const words = WORDS[key] ?? sentence(key).toLowerCase();
+    const [from, to] = [valueWords(key, old, names[0]), valueWords(key, now, names[1])];
+    return from === undefined || to === undefined ? words : `${words}: ${from} → ${to}`;
   });
 }
 
@@ -70,29 +107,32 @@ function compare<T>(
   });
 }
 
-const asParts = (changes: Change[]) => changes.map(({ change, subject }) => `${subject} ${change}`);
+const asParts = (changes: Change[]) =>
+  changes.map(({ change, subject, parts }) =>
+    parts.length > 0 ? `${subject} changed (${parts.join(', ')})` : `${subject} ${change}`,
+  );
 
-function fieldChanges(before: Field[], after: Field[], noun: string): Change[] {
+function fieldChanges(before: Field[], after: Field[], noun: string, names: Names): Change[] {
   const byKey = (fields: Field[]) => new Map(fields.map((field) => [field.key, field]));
   return compare(
     byKey(before),
     byKey(after),
     ({ label }) => `${noun} ${label}`,
     (old, now) => [
-      ...settingsChanged(old, now, 'columns'),
-      ...asParts(fieldChanges(old.columns ?? [], now.columns ?? [], 'column')),
+      ...settingsChanged(old, now, names, 'columns'),
+      ...asParts(fieldChanges(old.columns ?? [], now.columns ?? [], 'column', names)),
     ],
   );
 }
 
-function blockParts({ block: old }: Place, { block: now }: Place): string[] {
+function blockParts({ block: old }: Place, { block: now }: Place, names: Names): string[] {
   const branches = compare(
     branchesByName(old),
     branchesByName(now),
     (_, name) => name,
-    (a, b) => settingsChanged(a, b, 'blocks'),
+    (a, b) => settingsChanged(a, b, names, 'blocks'),
   );
-  return [...settingsChanged(old, now, 'branches'), ...asParts(branches)];
+  return [...settingsChanged(old, now, names, 'branches'), ...asParts(branches)];
 }
 
 /** Returns the fewest blocks whose moves explain the new order. */
@@ -124,13 +164,19 @@ export function processChanges(before: Process, after: Process): Change[] {
   const [old, now] = [placesOf(before), placesOf(after)];
   const orderIn = ({ fields }: Process, other: Process) =>
     fields.map(({ key }) => key).filter((key) => other.fields.some((each) => each.key === key));
-  const parts = settingsChanged(before, after, 'blocks', 'fields');
+  const names: Names = [namedFields(designOf(before)), namedFields(designOf(after))];
+  const parts = settingsChanged(before, after, names, 'blocks', 'fields');
   if (!isEqual(orderIn(before, after), orderIn(after, before))) parts.push('order of the fields');
 
   return [
     ...(parts.length > 0 ? [{ change: 'changed' as const, subject: 'The process', parts }] : []),
-    ...fieldChanges(before.fields, after.fields, 'Field'),
-    ...compare(old, now, ({ block }) => block.title, blockParts),
+    ...fieldChanges(before.fields, after.fields, 'Field', names),
+    ...compare(
+      old,
+      now,
+      ({ block }) => block.title,
+      (a, b) => blockParts(a, b, names),
+    ),
     ...moves(old, now),
   ];
 }

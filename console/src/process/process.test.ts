@@ -5,6 +5,7 @@ import { processChanges } from './comparison';
 import { isGenerated, startsBlock, titleOf, withSubject, withTitles } from './names';
 import { eventSchema, recordSchema } from './record';
 import { definitionOf, rental } from '../../test/fixtures/rental';
+import * as kit from '../../test/support/kit';
 
 describe.each([{ format: 1 as const }, {}])('a design with %o', (format) => {
   const document = definitionOf({ ...rental({ sendsBack: true }), ...format });
@@ -70,7 +71,24 @@ test('each edit is one change', () => {
   expect(processChanges(before, after)).toEqual([
     { change: 'removed', subject: 'Field Invoiced', parts: [] },
     { change: 'changed', subject: 'Site manager', parts: ['“Send back” added'] },
-    { change: 'changed', subject: 'Place the order', parts: ['path'] },
+    {
+      change: 'changed',
+      subject: 'Place the order',
+      parts: [expect.stringMatching(/^path: .+ → .+/)],
+    },
     { change: 'moved', subject: 'Site manager', parts: [] },
   ]);
+});
+
+test('a changed limit has its old and its new amount', () => {
+  const design = (limit: number) =>
+    kit.processOf(
+      [kit.field('total', 'money')],
+      [kit.choice('check', kit.when(`total > ${limit}`, kit.stop('Too much')))],
+      'Paid',
+    );
+  const [part] = processChanges(design(900), design(500)).flatMap(({ parts }) => parts);
+  expect(part).toBe(
+    'branch 1 changed (condition: total is above 900.00 EUR → total is above 500.00 EUR)',
+  );
 });

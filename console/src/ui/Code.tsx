@@ -1,4 +1,4 @@
-import { useMemo, useState, type ReactNode } from 'react';
+import { useLayoutEffect, useMemo, useRef, useState, type ReactNode } from 'react';
 import { formatBytes } from '../lib/format';
 import { stringifyJson } from '../lib/json';
 import { Button } from './Button';
@@ -30,12 +30,25 @@ interface CodeBlockProps {
   text: string;
   /** Shown in place of the plain text. */
   children?: ReactNode;
+  /** The text grows. Its end stays in view until the user scrolls up. */
+  isLive?: boolean;
 }
 
-export function CodeBlock({ label, text, children }: CodeBlockProps) {
+export function CodeBlock({ label, text, children, isLive }: CodeBlockProps) {
+  const ref = useRef<HTMLPreElement>(null);
+  const lastHeight = useRef(0);
+  useLayoutEffect(() => {
+    const box = ref.current;
+    if (!isLive || !box) return;
+
+    // Scroll positions are fractional, and heights are rounded.
+    const wasAtEnd = box.scrollTop + box.clientHeight >= lastHeight.current - 2;
+    if (wasAtEnd) box.scrollTop = box.scrollHeight;
+    lastHeight.current = box.scrollHeight;
+  }, [isLive, text]);
   return (
     <div className="code">
-      <pre tabIndex={0} role="group" aria-label={label}>
+      <pre ref={ref} tabIndex={0} role="group" aria-label={label}>
         {children ?? text}
       </pre>
       <CopyButton text={text} label={label.toLowerCase()} />

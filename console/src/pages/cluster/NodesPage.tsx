@@ -2,6 +2,7 @@ import { useState } from 'react';
 import { api, type Schemas } from '../../api/client';
 import { useApi } from '../../api/queries';
 import { capitalize, formatBytes, formatDuration, formatNumber, plural } from '../../lib/format';
+import { useNow } from '../../lib/hooks';
 import {
   Badge,
   Card,
@@ -24,7 +25,17 @@ export function useCluster() {
   return useApi('/v1/cluster', {}, { pollMs: 2000 });
 }
 
-export function healthOf({ leader, problems }: Cluster): { label: string; tone: Tone } {
+/** Two polls have passed without an answer. A request itself times out much later. */
+const STALE_MS = 5000;
+
+/** Returns the health of the cluster, or that it is unknown because its status is old. */
+export function useHealth(): { label: string; tone: Tone } | undefined {
+  const { data, error, dataUpdatedAt } = useCluster();
+  const isStale = useNow() - dataUpdatedAt > STALE_MS;
+  return data && (error || isStale ? { label: 'No answer', tone: 'warning' } : healthOf(data));
+}
+
+function healthOf({ leader, problems }: Cluster): { label: string; tone: Tone } {
   if (!leader) return { label: 'No leader', tone: 'danger' };
   return problems.length
     ? { label: 'Degraded', tone: 'warning' }
@@ -175,7 +186,7 @@ function Nodes({ cluster }: { cluster: Cluster }) {
   const [chosen, setChosen] = useState(cluster.leader ?? cluster.nodes.find(({ up }) => up)?.name);
   // The panel never changes its node by itself, because its buttons would stay under the pointer.
   const selected = cluster.nodes.find(({ name, up }) => up && name === chosen)?.name;
-  const { label, tone } = healthOf(cluster);
+  const health = useHealth();
   const columns: Column<ClusterNode>[] = [
     {
       header: 'Node',
@@ -216,7 +227,7 @@ function Nodes({ cluster }: { cluster: Cluster }) {
       <ClusterProblems cluster={cluster} />
       <VersionHolds cluster={cluster} />
       <div className="stats">
-        <Stat label="Cluster" value={label} tone={tone} />
+        <Stat label="Cluster" value={health?.label} tone={health?.tone} />
         <Stat label="Leader" value={cluster.leader ?? 'None'} />
         <Stat label="Failures tolerated" value={cluster.failureTolerance} />
         <Stat label="Safe to restart" value={cluster.restartNext ?? 'None'} />

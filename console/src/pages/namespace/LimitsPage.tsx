@@ -1,26 +1,12 @@
 import { useState } from 'react';
 import { api, type Schemas } from '../../api/client';
 import { useApi } from '../../api/queries';
-import { ActionDialog } from '../../forms/ActionDialog';
-import { PayloadEditor } from '../../forms/PayloadEditor';
-import { fieldsOf } from '../../forms/schema';
 import { capitalize, sentence } from '../../lib/format';
-import { displayValue, stringifyJson, tryParseJson } from '../../lib/json';
+import { displayValue } from '../../lib/json';
 import { useDenial, useNamespace } from '../../shell/session';
-import {
-  Badge,
-  Button,
-  Card,
-  Empty,
-  Field,
-  Input,
-  Loaded,
-  Page,
-  Table,
-  toast,
-  type Column,
-} from '../../ui';
+import { Badge, Button, Card, Empty, Loaded, Page, Table, type Column } from '../../ui';
 import { ConfirmButton, formatCapped, POLL_MS } from '../common';
+import { countsRuns, KeyLimitButton, LimitDialog } from './LimitDialog';
 
 type Limit = Schemas['LimitStatus'];
 type LimitState = Pick<
@@ -30,88 +16,6 @@ type LimitState = Pick<
 
 export function useLimits(namespace: string) {
   return useApi('/v1/namespaces/{namespace}/limits', { path: { namespace } }, { pollMs: POLL_MS });
-}
-
-/** A limit of the type `pawl.runs.NAME` counts the runs of a definition. */
-const countsRuns = (type: string) => type.startsWith('pawl.runs.');
-
-const RUN_FIELDS = fieldsOf({
-  properties: {
-    running: {
-      type: 'integer',
-      minimum: 1,
-      title: 'Concurrency limit',
-      description: 'How many runs may execute at once.',
-    },
-    key: { type: 'string', description: "An expression over the run's input, such as .team." },
-    each: {
-      title: 'For each key',
-      description: 'For example {"running": 2} or {"runningFrom": ".plan.slots"}.',
-    },
-  },
-});
-
-const FIELDS = fieldsOf({
-  properties: {
-    running: {
-      type: 'integer',
-      minimum: 1,
-      title: 'Concurrency limit',
-      description: 'How many steps may run at once.',
-    },
-    rate: { type: 'string', title: 'Rate limit', description: 'For example 100/s, 5/m or 1/10s.' },
-    breaker: {
-      title: 'Circuit breaker',
-      description: 'For example {"failures": "50%", "wait": "10s"}.',
-    },
-    key: {
-      type: 'string',
-      description:
-        "An expression over the step's input, such as .customer. Each value has its own queue.",
-    },
-  },
-});
-
-function LimitDialog({ limit, onClose }: { limit?: Limit; onClose: () => void }) {
-  const namespace = useNamespace();
-  const [type, setType] = useState(limit?.type ?? '');
-  const [text, setText] = useState(stringifyJson(limit?.settings ?? {}, 2));
-  const body = (tryParseJson(text).value ?? {}) as Schemas['LimitSettings'];
-  return (
-    <ActionDialog
-      title={limit ? `Limits of ${limit.type}` : 'Set limits'}
-      submitLabel="Save"
-      values={[type, body]}
-      send={(requestId) =>
-        api.put('/v1/namespaces/{namespace}/limits/{type}', {
-          path: { namespace, type: type.trim() },
-          body,
-          requestId,
-        })
-      }
-      onClose={onClose}
-      onDone={() => {
-        toast('The limits were saved.');
-        onClose();
-      }}
-    >
-      <p className="muted">
-        These replace all limits of the type, including those that a definition declares. The type
-        pawl.runs.NAME counts the runs of a definition.
-      </p>
-      {!limit && (
-        <Field label="Step type">
-          <Input required value={type} onChange={(event) => setType(event.target.value)} />
-        </Field>
-      )}
-      <PayloadEditor
-        label="Limits"
-        fields={countsRuns(type) ? RUN_FIELDS : FIELDS}
-        text={text}
-        onChange={setText}
-      />
-    </ActionDialog>
-  );
 }
 
 const CONSEQUENCES = {
@@ -280,11 +184,14 @@ function Keys({ limit }: { limit: Limit }) {
                 right: true,
                 cell: ({ key }) =>
                   key && (
-                    <PauseButton
-                      limit={limit}
-                      limitKey={key}
-                      paused={limit.pausedKeys.includes(key)}
-                    />
+                    <div className="row">
+                      <KeyLimitButton limit={limit} limitKey={key} />
+                      <PauseButton
+                        limit={limit}
+                        limitKey={key}
+                        paused={limit.pausedKeys.includes(key)}
+                      />
+                    </div>
                   ),
               },
             ]}

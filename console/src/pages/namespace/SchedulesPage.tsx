@@ -111,7 +111,7 @@ const columns: Column<Schedule>[] = [
       </>
     ),
   },
-  { header: 'Next start', cell: (row) => <Time value={row.nextAt} /> },
+  { header: 'Next start', cell: (row) => <Time value={row.paused ? null : row.nextAt} /> },
   {
     header: 'Last run',
     cell: (row) =>

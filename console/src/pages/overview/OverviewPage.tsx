@@ -8,7 +8,7 @@ import { capitalize, plural } from '../../lib/format';
 import { pageLink, searchLink } from '../../shell/links';
 import { useNamespace } from '../../shell/session';
 import { Badge, Card, Elapsed, Empty, Loaded, Page, Stat, type Tone } from '../../ui';
-import { ClusterProblems, healthOf, useCluster } from '../cluster/NodesPage';
+import { ClusterProblems, useCluster, useHealth } from '../cluster/NodesPage';
 import { formatCapped, PagedTable, POLL_MS } from '../common';
 import { CauseLink, useIncidentCauses } from '../namespace/IncidentsPage';
 import { useLimits } from '../namespace/LimitsPage';
@@ -143,7 +143,7 @@ function Figures({ namespace }: { namespace: string }) {
     { path: { namespace }, query: { q: FAILED_QUERY } },
     { pollMs: 15_000 },
   ).data;
-  const health = cluster && healthOf(cluster);
+  const health = useHealth();
   const incidents = causes.data && sum(causes.data.map(({ count }) => count));
   const connected = workers.data?.workers;
   return (

@@ -21,6 +21,7 @@ function Clock({ value }: { value: string }) {
 }
 
 function nameOf(event: HistoryEvent): string {
+  if (event.isSettled) return 'Step settled as done';
   if (!isExit(event)) return sentence(event.event);
   const title = valueAt(event.value, 'title');
   return typeof title === 'string' ? `Outcome: ${title}` : 'Outcome';
@@ -96,7 +97,7 @@ export function HistoryList({ run, events, isComplete, isHidden }: HistoryListPr
       events
         .map(
           (event) =>
-            `${stringifyJson({ ...event, key: undefined, code: undefined, chosen: undefined })}\n`,
+            `${stringifyJson({ ...event, key: undefined, code: undefined, chosen: undefined, isSettled: undefined })}\n`,
         )
         .join(''),
     );

@@ -53,7 +53,7 @@ function useStreams({ namespace, run }: RunPath): Streams {
 export function StepChunks({ path }: { path: RunPath }) {
   return [...useStreams(path)].map(([key, { name, text }]) => (
     <Card key={key} title={`Output of ${name}`}>
-      <CodeBlock label={`Output of ${name}`} text={text} />
+      <CodeBlock isLive label={`Output of ${name}`} text={text} />
     </Card>
   ));
 }

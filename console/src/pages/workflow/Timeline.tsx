@@ -15,6 +15,7 @@ function toneOf({ kind, state }: Span): Tone {
   if (state === 'failed' || kind === 'incident') return 'danger';
   if (kind === 'compensation' || kind === 'backoff' || state === 'overdue') return 'warning';
   if (state === 'open' || kind === 'operator') return 'accent';
+  if (state === 'settled') return 'success';
   return kind === 'step' && state === 'completed' ? 'success' : 'neutral';
 }
 
@@ -22,6 +23,7 @@ function toneOf({ kind, state }: Span): Tone {
 function noteOf({ kind, state, first, last, opened }: Span): string {
   if (opened && last?.event === 'step-completed') return `decided by ${last.actor}`;
   if (state === 'overdue') return 'deadline passed';
+  if (state === 'settled') return 'settled as done';
   if (kind === 'operator') return first.actor ?? '';
   if (kind === 'task') return detailOf(first) ? `→ ${detailOf(first)}` : '';
   const attempt = kind === 'step' && (first.attempt ?? 1) > 1 && `attempt ${first.attempt}`;

@@ -11,6 +11,9 @@ import { control, type ControlBody } from './operations';
 
 type Effect = Schemas['SettleRequest']['effect'];
 
+const STILL_WAITS =
+  'The step was settled, but the workflow is still paused. If it waits at this step, it needs the output.';
+
 export interface SettleProps {
   workflow: Schemas['Workflow'];
   stepKey?: string;
@@ -57,8 +60,9 @@ export function SettleDialog({
       values={[body]}
       send={(requestId) => andReload(workflow.run, control(workflow, 'settle', body, requestId))}
       onClose={onClose}
-      onDone={() => {
-        toast('The step was settled.');
+      onDone={({ status }) => {
+        if (hasOutput && output === undefined && status === 'paused') toast(STILL_WAITS, 'warning');
+        else toast('The step was settled.');
         onClose();
       }}
     >

@@ -30,8 +30,9 @@ const isVisit = (entry: HistoryEvent) => VISITS.has(entry.event) && !isCompensat
 const isStart = (entry: HistoryEvent) =>
   isVisit(entry) && /^(step-scheduled|wait-started|listen-started)/.test(entry.event);
 
-const isCompletion = ({ event, detail }: HistoryEvent) =>
+const isCompletion = ({ event, detail, isSettled }: HistoryEvent) =>
   event === 'step-completed' ||
+  isSettled === true ||
   event === 'event-consumed' ||
   (event === 'timer-fired' && detail === DETAIL.TIMER_WAIT);
 
@@ -92,8 +93,8 @@ export function endingsOf(events: readonly HistoryEvent[]): Overlay {
     if (isCompletion(entry)) unfinished.delete(task);
     if (event === 'fault-caught') caught.add(task);
     // From here on, a skip concerns the compensation or the result, and not the task's work.
-    if (event === 'step-completed' || event === 'compensation-captured' || isCompensation(entry))
-      compensable.add(task);
+    const isDone = event === 'step-completed' || entry.isSettled;
+    if (isDone || event === 'compensation-captured' || isCompensation(entry)) compensable.add(task);
     if (event === 'step-skipped' && !compensable.has(task)) skipped.add(task);
   }
   return {

@@ -8,6 +8,8 @@ export type HistoryEvent = Schemas['HistoryEvent'] & {
   key: number;
   /** The words for the branch that a block has chosen, in place of `detail`. */
   chosen?: string;
+  /** Of `step-skipped`: an operator has stated that the step happened, and given its result. */
+  isSettled?: boolean;
 };
 
 /** Whether the event schedules a compensation. A case of a `switch` can have the same detail. */
@@ -48,8 +50,15 @@ export function hasEarlier(history: History | undefined): boolean {
   return Boolean(history?.previous && history.events.length < EVENTS_MAX);
 }
 
-const numbered = (events: Schemas['HistoryEvent'][], first: number) =>
-  events.map((event, index) => ({ ...event, key: first + index }));
+function numbered(events: Schemas['HistoryEvent'][], first: number): HistoryEvent[] {
+  // Only an operator's request skips a step, and the events of one request are on one page.
+  let isSettling = false;
+  return events.map((event, index) => {
+    if (event.event === 'operator-request') isSettling = event.type === 'settle';
+    const isSettled = isSettling && event.event === 'step-skipped';
+    return { ...event, key: first + index, ...(isSettled && { isSettled }) };
+  });
+}
 
 async function withLater(known: History, read: ReadPage): Promise<History> {
   const after = known.next ?? undefined;

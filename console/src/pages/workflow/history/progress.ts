@@ -76,7 +76,7 @@ export function overlayOf(events: readonly HistoryEvent[], current: readonly str
 
 export interface Span {
   kind: 'step' | 'compensation' | 'wait' | 'listen' | 'backoff' | 'incident' | 'task' | 'operator';
-  state: 'open' | 'completed' | 'failed' | 'abandoned' | 'overdue';
+  state: 'open' | 'completed' | 'failed' | 'abandoned' | 'overdue' | 'settled';
   first: HistoryEvent;
   /** The event that ended the span. */
   last?: HistoryEvent;
@@ -157,6 +157,8 @@ class SpanList {
       CLOSES[event.event],
     ];
     const key = event.step ?? event.task;
+    if (event.isSettled) return this.settle(event);
+
     const known = this.open.get(key);
     if (known && event.event === 'human-task-reassigned') known.span.reassigned = event;
     if (opens) {
@@ -198,6 +200,24 @@ class SpanList {
 
   private close(span: Span, state: Span['state'], last: HistoryEvent): void {
     Object.assign(span, { state, last, end: timeOf(last) });
+  }
+
+  /** The last attempt has happened after all, whatever its worker reported. */
+  private settle(event: HistoryEvent): void {
+    const key = event.step ?? event.task;
+    const known = this.open.get(key);
+    if (known) this.close(known.span, 'completed', event);
+    this.open.delete(key);
+    this.interrupted.delete(event.task);
+
+    // After a final failure, the event has a new step number.
+    const attempt = this.spans.findLast(
+      ({ first: { task, items }, kind }) =>
+        (kind === 'step' || kind === 'compensation') &&
+        task === event.task &&
+        items?.join() === event.items?.join(),
+    );
+    if (attempt) Object.assign(attempt, { state: 'settled', last: event });
   }
 
   /** Queues the next attempt of a step that is retried in place. Its timer names only the task. */
