@@ -234,7 +234,7 @@ static void check_own_timer(struct check *check, const struct token_row *token,
                             enum timer_kind kind)
 {
     if (token->timer == 0)
-        assert(check->row.is_held || run_holds_operations(&check->row) ||
+        assert(run_is_suspended(&check->row) || run_holds_operations(&check->row) ||
                token_row_is_frozen(token) || token->halt.kind == HALT_INCIDENT);
     else
         check_timer(check, token->due_us, token->timer, kind);
@@ -328,8 +328,8 @@ static void check_halt(struct check *check, const struct token_row *token)
     assert(halt->scope == 0 || halt->scope == halt->frozen);
     assert(!token->awaited.is_shelved || halt->kind != HALT_NONE || halt->frozen != 0);
     assert(token->awaited.state != STEP_HELD || token->awaited.is_shelved ||
-           halt->kind == HALT_INCIDENT || check->row.is_held || run_holds_operations(&check->row) ||
-           check->row.is_quarantined);
+           halt->kind == HALT_INCIDENT || run_is_suspended(&check->row) ||
+           run_holds_operations(&check->row) || check->row.is_quarantined);
     if (halt->kind == HALT_BACKOFF)
         check_own_timer(check, token, TIMER_RETRY);
     for (size_t i = 0; halt->frozen != 0 && i < check->row.tokens.count; i++) {
@@ -513,7 +513,7 @@ static void check_slot(struct check *check)
     const struct token_row *token = check->row.tokens.elements;
     struct slots slots;
     assert(!run_is_queued(&check->row) && !check->row.is_delayed);
-    assert(run_awaits_slot(&check->row) == (token->state == TOKEN_QUEUED));
+    assert(run_is_unbegun(&check->row) == (token->state == TOKEN_QUEUED));
     if (slot->state == SLOT_ASIDE)
         return;
 
@@ -536,8 +536,9 @@ static void check_slot(struct check *check)
                    key_turn(&check->arena, slots.type, lane->place, lane->listed, slot->key)));
 
     const struct gate_rule rule = wf_slots_rule(&slots);
+    const struct gate_rule whole_rule = limit_rule_of_whole(&slots.limit, whole);
     const bool can_begin = lane->waiting_count > 0 && gate_room(&rule, &lane->gate, 0).count > 0 &&
-                           gate_room(&slots.limit.whole, &whole->gate, 0).count > 0;
+                           gate_room(&whole_rule, &whole->gate, 0).count > 0;
     assert(!can_begin || whole->timer_count > 0);
 }
 
@@ -554,6 +555,7 @@ static void check_delayed(struct check *check)
 
 static void check_open(struct check *check)
 {
+    assert(!run_waits_to_continue(&check->row) || run_awaits_slot(&check->row));
     if (run_slot_state(&check->row) != SLOT_NONE)
         check_slot(check);
     if (check->row.is_delayed)
@@ -588,7 +590,7 @@ static void check_closed(struct check *check)
     assert(!check->row.is_delayed);
     assert(!check->row.is_held && run_own_incident(&check->row) == 0);
     assert(!run_is_queued(&check->row) && id128_is_none(check->row.behind));
-    assert(run_slot_state(&check->row) == SLOT_NONE);
+    assert(run_slot_state(&check->row) == SLOT_NONE && !run_waits_to_continue(&check->row));
     assert(check->row.ended_us >= check->row.started_us);
     assert(check->row.tokens.count == 0 || check->row.status == RUN_FAULTED);
     assert(check->row.tokens.count > 0 || check->row.undos.count == 0 ||

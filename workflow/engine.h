@@ -66,6 +66,9 @@ MUST_USE enum pawl_error wf_handout(const struct view *view, struct id128 sessio
                                     const struct msg_fence *fence, struct arena *arena,
                                     struct msg_handout *handout_out);
 
+/* Returns true if a commit that has taken so long counts for command_context.late_until_us. */
+bool wf_commit_is_late(uint64_t took_us);
+
 /* Keys of the tables that the replica reads by itself. */
 uint64_t timer_key_due_us(struct bytes key);
 /* Of an event, an answer or a queue. */
@@ -88,6 +91,12 @@ struct bytes timer_namespace(const struct view *view, const struct row *timer, s
 bool handout_key_parse(struct bytes key, struct id128 *session_out, struct msg_fence *fence_out);
 /* The prefix of a session's rows in TABLE_HANDOUT: 16 bytes. */
 struct bytes handout_key_prefix(const struct id128 *session);
+
+/* Scans the revoked assignments that keep their places (run/throttle/revoked.h), as if they were
+ * rows of TABLE_HANDOUT. */
+MUST_USE enum pawl_error wf_revoked_scan(const struct view *view, struct arena *arena,
+                                         struct bytes begin, struct bytes end, size_t row_max,
+                                         struct row *rows_out, size_t *count_out);
 
 /* Assert every invariant of one run's rows; for checkers. The view must hold them all. */
 void wf_check(struct engine *engine, const struct view *view, struct id128 run);

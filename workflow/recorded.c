@@ -1,10 +1,17 @@
 /* What rows tell the replica: keys of timers and of hand-outs, and a hand-out rebuilt. */
 #include "workflow/engine.h"
+#include "workflow/gate/gate.h"
 #include "workflow/rows/derived/step_state.h"
 #include "workflow/rows/find.h"
 #include "workflow/rows/values/patch.h"
 #include "workflow/run/eval/checkpoint.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/slots/kept.h"
+
+bool wf_commit_is_late(uint64_t took_us)
+{
+    return took_us > GATE_COMMIT_US;
+}
 
 uint64_t timer_key_due_us(struct bytes key)
 {
@@ -105,6 +112,23 @@ bool handout_key_parse(struct bytes key, struct id128 *session_out, struct msg_f
 struct bytes handout_key_prefix(const struct id128 *session)
 {
     return id128_bytes(session);
+}
+
+enum pawl_error wf_revoked_scan(const struct view *view, struct arena *arena, struct bytes begin,
+                                struct bytes end, size_t row_max, struct row *rows_out,
+                                size_t *count_out)
+{
+    const struct bytes all = kept_key(arena, KEPT_BY_STEP, bytes_of(NULL, 0));
+    begin = kept_key(arena, KEPT_BY_STEP, begin);
+    end = end.size > 0 ? kept_key(arena, KEPT_BY_STEP, end) : key_end(arena, all);
+    if (all.data == NULL || begin.data == NULL || end.data == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    TRY(view->scan(view->self, TABLE_TURN, begin, end, row_max, rows_out, count_out));
+    for (size_t i = 0; i < *count_out; i++)
+        rows_out[i].key =
+            bytes_of(rows_out[i].key.data + all.size, rows_out[i].key.size - all.size);
+    return PAWL_OK;
 }
 
 static enum pawl_error handout_rebuild(const struct changes *rows, struct handout_row handout,

@@ -21,6 +21,7 @@ enum {
     LEVEL_DOUBTS = 17,         /* a doubtful value raises an incident, instead of a warning */
     LEVEL_MEANT_MESSAGES = 17, /* a used event stops a wait, and an unfit message is listed */
     LEVEL_KEPT_STARTS = 17,    /* a start without a caller waits, is held or is listed */
+    LEVEL_KEPT_PLACES = 17,    /* a limit counts revoked steps, and a run's own version sets it */
     LEVEL_GUARDED_WRITES = 17, /* a write that states nothing stops before it is repeated */
     LEVEL_DELAYED_STARTS = 17, /* a start can name its time */
     LEVEL_OVERDUE_RUNS = 17,   /* a repair after the workflow's deadline needs a renewal */

@@ -86,6 +86,47 @@ def test_concurrency_and_revocation(test, sdk):
         assert client.result(workflow) == {'fence': sdk.begins(workflow)[0]['fence']}
 
 
+def _deploy_one_at_a_time(client, name):
+    document = {'dsl': '1.0.3', 'namespace': client.namespace, 'name': name, 'version': '1.0.0',
+                'metadata': {'pawl': {'defaults': 'standard', 'runLimit': {'running': 1}}}}
+    client.call('deploy', source=json.dumps(
+        {'document': document, 'do': [{'only': {'call': name}}]}))
+
+
+@pytest.mark.shared
+def test_the_next_run_begins_when_a_revoked_handler_has_stopped(test, sdk):
+    client = sdk.client()
+    _deploy_one_at_a_time(client, 'hold')
+    sdk.worker(concurrency=2)
+    for workflow in 'ab':
+        client.start('hold', workflow, {'until': test.path('go')})
+    first = sdk.wait_begin('a')
+
+    client.call('terminate', workflowId='a')
+    sdk.wait_cancelled(first['fence'])
+    test.write('go', '')
+    assert client.result('b') == {'fence': sdk.begins('b')[0]['fence']}
+
+
+@pytest.mark.slow
+@pytest.mark.shared
+def test_a_revoked_handler_that_goes_on_keeps_its_slot(test, sdk):
+    client = sdk.client()
+    _deploy_one_at_a_time(client, 'busy')
+    client.deploy_task('some-polls', wait='PT2.5S')
+    sdk.worker(concurrency=2)
+    for workflow in 'ab':
+        client.start('busy', workflow, {'until': test.path('go')})
+    sdk.wait_begin('a')
+
+    client.call('terminate', workflowId='a')
+    client.start('some-polls', 'timer')
+    client.result('timer')
+    assert client.call('why', workflowId='b')['waits'][0]['values']['holders'] == ['a']
+    test.write('go', '')
+    client.result('b')
+
+
 @pytest.mark.slow
 @pytest.mark.shared
 def test_a_busy_handler_keeps_the_lease(test, sdk):

@@ -23,7 +23,7 @@ add_executable(sim
   actors/captures.c formation/check.c formation/growth.c formation/member.c formation/run.c
   actors/gatherings.c check/engine/gathered.c
   actors/documents.c check/engine/documents.c actors/shared_forks.c
-  run_limits/books.c run_limits/starts.c
+  run_limits/books.c run_limits/handlers.c run_limits/starts.c
   functions/programs.c functions/starts.c functions/wide.c
   actors/families.c actors/values.c ../workflow/support/shapes.c
   actors/processes.c ../workflow/support/designs.c)

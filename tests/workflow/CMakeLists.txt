@@ -91,8 +91,10 @@ pawl_test(workflow_delay_test SOURCES starts/delay_test.c code/function.c suppor
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_overdue_test SOURCES recovery/overdue_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
-pawl_test(workflow_slots_test SOURCES slots/slots_test.c code/function.c support/driver.c
-  ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_slots_test SOURCES slots/slots_test.c slots/jobs.c code/function.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_revoked_test SOURCES slots/revoked_test.c slots/jobs.c code/function.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_checkpoint_test SOURCES run/checkpoint_test.c ROOMS workflow LIBRARIES
   support_workflow)
 pawl_test(workflow_late_failure_test SOURCES run/late_failure_test.c ROOMS workflow LIBRARIES

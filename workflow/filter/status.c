@@ -16,6 +16,7 @@ const char *query_status(const struct run_row *row)
                                     branch_place(&tokens[i]) == BRANCH_JOINED ||
                                     branch_place(&tokens[i]) == BRANCH_LISTENING ||
                                     branch_place(&tokens[i]) == BRANCH_QUEUED);
+    is_waiting = is_waiting || (row->status == RUN_RUNNING && run_waits_to_continue(row));
     return is_waiting ? called_waiting : run_status_name(row->status);
 }
 

@@ -2,6 +2,8 @@
 
 #include <assert.h>
 
+#include "proto/value/value.h"
+
 /* ---- rate ---- */
 
 /* Between two that leave, in nanoseconds: rounded up, so that the rate is never passed. */
@@ -14,7 +16,33 @@ static uint64_t interval_ns(const struct gate_rule *rule)
 static uint64_t full_ns_of(const struct gate_rule *rule, const struct gate *gate)
 {
     const uint64_t latest_ns = gate->left_us * 1000 + interval_ns(rule) * rule->burst;
-    return gate->left_us != 0 && latest_ns < gate->full_ns ? latest_ns : gate->full_ns;
+    const uint64_t full_ns =
+        gate->left_us != 0 && latest_ns < gate->full_ns ? latest_ns : gate->full_ns;
+    if (gate->committed_us == 0 || gate->pending == 0)
+        return full_ns;
+
+    const uint64_t late_ns = gate->committed_us * 1000 + interval_ns(rule) * gate->pending;
+    return late_ns > full_ns ? late_ns : full_ns;
+}
+
+static uint32_t uncommitted_count(const struct gate *gate)
+{
+    return gate->uncommitted_us != 0 && gate->left_us >= gate->uncommitted_us ? gate->pending : 0;
+}
+
+/* No commit wakes a gate, so it is asked again, less often the longer it waits. */
+static uint32_t commit_room(const struct gate_rule *rule, const struct gate *gate, uint64_t now_us,
+                            uint64_t *until_us_out)
+{
+    enum { AGAIN_US_MIN = 1000 };
+    const uint64_t most = rule->burst + (uint64_t)GATE_COMMIT_US * rule->rate / rule->rate_us;
+    const uint32_t count = uncommitted_count(gate);
+    if (count < most)
+        return most - count < UINT32_MAX ? (uint32_t)(most - count) : UINT32_MAX;
+
+    const uint64_t again_us = AGAIN_US_MIN + (now_us - gate->left_us) / 2;
+    *until_us_out = now_us + (again_us < GATE_COMMIT_US ? again_us : GATE_COMMIT_US);
+    return 0;
 }
 
 /* Each takes its interval of a time that may lie ahead of the clock by the burst's. */
@@ -161,6 +189,12 @@ struct gate_room gate_room(const struct gate_rule *rule, const struct gate *gate
             return shut(GATE_EARLY, until_us);
         count = left < count ? left : count;
     }
+    if (rule->rate > 0 && gate->uncommitted_us != 0) {
+        const uint32_t left = commit_room(rule, gate, now_us, &until_us);
+        if (left == 0)
+            return shut(GATE_EARLY, until_us);
+        count = left < count ? left : count;
+    }
     return (struct gate_room){.count = count};
 }
 
@@ -172,6 +206,8 @@ bool gate_take(const struct gate_rule *rule, struct gate *gate, uint64_t now_us)
         const uint64_t now_ns = now_us * 1000, full_ns = full_ns_of(rule, gate);
         gate->full_ns = (full_ns > now_ns ? full_ns : now_ns) + interval_ns(rule);
     }
+    gate->pending = rule->rate > 0 && gate->uncommitted_us != 0 ? uncommitted_count(gate) + 1 : 0;
+    gate->committed_us = 0;
     gate->left_us = now_us;
     if (!has_breaker(rule) || gate->breaker == BREAKER_CLOSED)
         return false;
@@ -204,6 +240,15 @@ void gate_follow(const struct gate_rule *rule, struct gate *gate)
     }
 }
 
+void gate_follow_commits(struct gate *gate, uint64_t uncommitted_us, uint64_t late_from_us,
+                         uint64_t late_until_us)
+{
+    const bool was_late = gate->left_us < uncommitted_us && gate->left_us >= late_from_us &&
+                          gate->left_us < late_until_us;
+    gate->uncommitted_us = uncommitted_us;
+    gate->committed_us = was_late ? late_until_us : 0;
+}
+
 uint64_t gate_blank_us(const struct gate_rule *rule, const struct gate *gate)
 {
     const uint64_t window_us = rule->breaker.window_us;
@@ -216,6 +261,12 @@ uint64_t gate_blank_us(const struct gate_rule *rule, const struct gate *gate)
     else if (has_breaker(rule) && gate->window_us != 0)
         heard_us = gate->window_us + 2 * window_us;
     return heard_us > blank_us ? heard_us : blank_us;
+}
+
+bool limit_is_overridden(const struct limit *limit)
+{
+    return limit->by.size == 0 &&
+           (limit->declared.count > 0 || !bytes_equal(limit->document, value_empty_map));
 }
 
 struct gate_rule limit_rule_of(const struct limit *limit, struct bytes key, uint32_t *weight_out)
@@ -243,5 +294,15 @@ struct gate_rule limit_rule_of_lane(const struct limit *limit, struct bytes key,
     struct gate_rule rule = limit_rule_of(limit, key, weight_out);
     if (key.size > 0 && rule.running == 0 && limit->allowed.size > 0)
         rule.running = lane->allowed > 0 ? lane->allowed : 1;
+    if (lane->first_running != 0 && !limit_is_overridden(limit))
+        rule.running = lane->first_running;
+    return rule;
+}
+
+struct gate_rule limit_rule_of_whole(const struct limit *limit, const struct gate_lane *whole)
+{
+    struct gate_rule rule = limit->whole;
+    if (whole->first_running != 0 && !limit_is_overridden(limit))
+        rule.running = whole->first_running;
     return rule;
 }

@@ -7,6 +7,9 @@
  * have left.
  * 3. A breaker is closed while calls work, open while they do not, and half open while a few probes
  * find out. A call that began before it opened says nothing of it any more.
+ * 4. A step reaches its worker only when its assignment is committed. The steps that wait for that
+ * would arrive together, so a rate admits only one burst of them, plus what it allows in
+ * GATE_COMMIT_US. If their commit takes longer than that, they count as having left only then.
  */
 #ifndef PAWL_WORKFLOW_GATE_GATE_H
 #define PAWL_WORKFLOW_GATE_GATE_H
@@ -35,8 +38,12 @@ struct gate_rule {
 
 enum breaker_state { BREAKER_CLOSED, BREAKER_OPEN, BREAKER_HALF_OPEN };
 
+enum { GATE_COMMIT_US = 100000 };
+
 struct gate {
     uint32_t running;   /* out now */
+    uint32_t revoked;   /* of those: their workers have yet to let go of them */
+    uint32_t pending;   /* the last steps that left, and may have waited for a commit together */
     uint64_t full_ns;   /* nanoseconds since 1970: from then on the whole burst may leave again */
     uint64_t left_us;   /* when the last one left */
     uint8_t breaker;    /* enum breaker_state */
@@ -48,6 +55,10 @@ struct gate {
     uint32_t probing, proved;
     uint32_t opened_calls, opened_failed; /* why it opened */
     struct bytes error;                   /* type of the last failure that counted */
+
+    /* Not stored; see gate_follow_commits. */
+    uint64_t uncommitted_us;
+    uint64_t committed_us; /* when the pending steps were, if that was late; else 0 */
 };
 
 enum gate_hold {
@@ -78,7 +89,7 @@ enum gate_verdict {
 struct gate_call {
     uint64_t out_us; /* when it left */
     bool is_probe;
-    bool goes_on;       /* it is too slow: nothing more counts of it, but it is still out */
+    bool goes_on;       /* it is too slow or revoked: nothing more counts of it, but it is out */
     uint8_t verdict;    /* enum gate_verdict */
     struct bytes error; /* BAD: its type */
 };
@@ -91,6 +102,11 @@ void gate_end(const struct gate_rule *rule, struct gate *gate, const struct gate
 /* The rule may be another by now: a breaker goes with its rule, and is open no longer than that
  * says. */
 void gate_follow(const struct gate_rule *rule, struct gate *gate);
+
+/* Steps that left from `uncommitted_us` on wait for their commit. Those that left between the other
+ * two times were committed late, at the second one. Without this call, commits take no time. */
+void gate_follow_commits(struct gate *gate, uint64_t uncommitted_us, uint64_t late_from_us,
+                         uint64_t late_until_us);
 
 /* From when on the gate is as good as a new one, if nothing leaves; UINT64_MAX: not by itself. */
 uint64_t gate_blank_us(const struct gate_rule *rule, const struct gate *gate);
@@ -162,9 +178,12 @@ struct gate_lane {
     uint32_t waiting_count;
     uint32_t ready_count; /* of the waiting runs, those that the gate of their key would admit */
     uint32_t allowed;     /* of a key: as in the slot of its newest run */
-    uint32_t timer_count; /* of the whole limit: pending TIMER_ADMISSIONs */
-    uint64_t number_last; /* given to a waiting run, or to such a timer */
-    uint64_t number_near; /* of a key: its first waiting run probably has a number just above */
+    uint32_t keyed;       /* likewise, for the expression that has given that number; 0: unknown */
+    uint32_t first_running; /* the limit of the run that is next; 0: that of the rules */
+    bool is_mixed;          /* the waiting runs may have different limits */
+    uint32_t timer_count;   /* of the whole limit: pending TIMER_ADMISSIONs */
+    uint64_t number_last;   /* given to a waiting run, or to such a timer */
+    uint64_t number_near;   /* of a key: its first waiting run probably has a number just above */
 };
 
 /* Of a step that waits in a queue, or has left it and is out. */
@@ -182,6 +201,9 @@ struct queued {
 
 extern const struct schema schema_limit, schema_lane, schema_queued;
 
+/* Returns true if an operator has set the rules, which then override all declared ones. */
+bool limit_is_overridden(const struct limit *limit);
+
 /* What holds for a key, and its weight. Nothing holds steps that have none. */
 struct gate_rule limit_rule_of(const struct limit *limit, struct bytes key, uint32_t *weight_out);
 
@@ -195,8 +217,10 @@ static inline bool limit_counts_runs(struct bytes type)
     return bytes_have_prefix(type, BYTES_LITERAL(LIMIT_RUNS_PREFIX));
 }
 
-/* As limit_rule_of, with the number that the runs of the key have brought. */
+/* As limit_rule_of, for the run of the key that is next. */
 struct gate_rule limit_rule_of_lane(const struct limit *limit, struct bytes key,
                                     const struct gate_lane *lane, uint32_t *weight_out);
+/* The rule of the whole limit, for the run whose turn it is. */
+struct gate_rule limit_rule_of_whole(const struct limit *limit, const struct gate_lane *whole);
 
 #endif

@@ -80,6 +80,8 @@ static const struct field gate_fields[] = {
     FIELD(struct gate, opened_failed, 14, FIELD_U32),
     FIELD(struct gate, error, 15, FIELD_STRING),
     FIELD(struct gate, left_us, 16, FIELD_U64),
+    FIELD(struct gate, revoked, 17, FIELD_U32),
+    FIELD(struct gate, pending, 18, FIELD_U32),
 };
 SCHEMA_LOOPS(gate)
 static const struct schema schema_gate = SCHEMA_LOOPED("gate", struct gate, gate);
@@ -97,6 +99,9 @@ static const struct field lane_fields[] = {
     FIELD(struct gate_lane, timer_count, 10, FIELD_U32),
     FIELD(struct gate_lane, number_last, 11, FIELD_U64),
     FIELD(struct gate_lane, number_near, 12, FIELD_U64),
+    FIELD(struct gate_lane, keyed, 13, FIELD_U32),
+    FIELD(struct gate_lane, first_running, 14, FIELD_U32),
+    FIELD(struct gate_lane, is_mixed, 15, FIELD_BOOL),
 };
 SCHEMA_LOOPS(lane)
 const struct schema schema_lane = SCHEMA_LOOPED("lane", struct gate_lane, lane);

@@ -4,12 +4,14 @@
 
 #include "proto/base/utf8.h"
 #include "proto/reasons/reasons.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/dispatch/dispatch.h"
 #include "workflow/gate/gate.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/why.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/slots/kept.h"
 #include "workflow/run/slots/lanes.h"
 #include "workflow/run/throttle/queue.h"
 #include "workflow/time/time.h"
@@ -58,6 +60,8 @@ static void hold_say(struct buffer *out, const struct gate_rule *rule, const str
         return;
     case GATE_FULL:
         say(out, "its concurrency limit is %u, with %u running", rule->running, gate->running);
+        if (gate->revoked > 0)
+            say(out, " (%u revoked, but not yet stopped)", gate->revoked);
         return;
     case GATE_EARLY:
         say(out, "its rate limit is reached");
@@ -137,7 +141,8 @@ static const struct bytes *slots_say(struct buffer *out, const struct slots *slo
 {
     const struct gate_rule rule = wf_slots_rule(slots);
     const struct gate_room own = gate_room(&rule, &slots->lane.gate, 0);
-    const struct gate_room whole = gate_room(&slots->limit.whole, &slots->whole.gate, 0);
+    const struct gate_rule whole_rule = limit_rule_of_whole(&slots->limit, &slots->whole);
+    const struct gate_room whole = gate_room(&whole_rule, &slots->whole.gate, 0);
     const bool is_own = own.count == 0 && whole.hold != GATE_PAUSED;
     *is_paused_out = (is_own ? own : whole).hold == GATE_PAUSED;
 
@@ -146,20 +151,87 @@ static const struct bytes *slots_say(struct buffer *out, const struct slots *slo
         say(out, "for the key '%.*s' ", TEXT_OF(slots->key));
         hold_say(out, &rule, &slots->lane.gate, (enum gate_hold)own.hold);
     } else if (whole.count == 0) {
-        hold_say(out, &slots->limit.whole, &slots->whole.gate, (enum gate_hold)whole.hold);
+        hold_say(out, &whole_rule, &slots->whole.gate, (enum gate_hold)whole.hold);
     } else {
         say(out, "a slot is free, and the run waits for its turn");
     }
     return is_own ? &slots->key : NULL;
 }
 
+/* A run that holds a slot. */
+struct holder {
+    struct bytes workflow_id;
+    uint32_t incident; /* the first of its open ones; 0: it has none */
+};
+
+static uint32_t first_incident(const struct run_row *run)
+{
+    const struct token_row *tokens = run->tokens.elements;
+    uint32_t first = run_own_incident(run);
+    for (size_t i = 0; i < run->tokens.count; i++)
+        if (tokens[i].incident != 0 && (first == 0 || tokens[i].incident < first))
+            first = tokens[i].incident;
+    return first;
+}
+
+/* Says why the run does not finish, unless it simply works. The detail of an incident can quote
+ * payloads, so it is left to `why` of that run. */
+static enum pawl_error obstacle_say(struct query *query, struct id128 id, const struct run_row *run)
+{
+    const uint32_t number = first_incident(run);
+    struct incident_row incident;
+    if (number == 0) {
+        if (run_is_paused_by_operator(run))
+            say(query->scratch, " (paused)");
+        return PAWL_OK;
+    }
+
+    TRY(changes_get_row(&query->rows, TABLE_INCIDENT, key_run_number(query->arena, id, number),
+                        &schema_incident_row, &incident));
+    say(query->scratch, " (stopped by its incident %u: %.*s%s%.*s)", number, TEXT_OF(incident.kind),
+        incident.pointer.size > 0 ? " at " : "", TEXT_OF(utf8_cut(incident.pointer, 200)));
+    return PAWL_OK;
+}
+
+static enum pawl_error holder_say(struct query *query, struct id128 id, struct holder *holder_out)
+{
+    struct kept_run kept;
+    struct run_row run;
+    TRY(wf_kept_run_get(&query->rows, id, &kept));
+    if (kept.slot_type.size > 0) {
+        *holder_out = (struct holder){.workflow_id = kept.workflow_id};
+        say(query->scratch, "'%.*s' (finished, but a worker has not stopped its revoked step)",
+            TEXT_OF(kept.workflow_id));
+        return PAWL_OK;
+    }
+
+    TRY(find_header(&query->rows, id, &run));
+    *holder_out = (struct holder){run.workflow_id, first_incident(&run)};
+    say(query->scratch, "'%.*s'", TEXT_OF(run.workflow_id));
+    return obstacle_say(query, id, &run);
+}
+
+static void incidents_pack(struct buffer *out, const struct holder *holders, size_t count)
+{
+    pack_text(out, "incidents");
+    const struct counted incidents = counted_array(out);
+    for (size_t i = 0; i < count; i++) {
+        if (holders[i].incident == 0)
+            continue;
+        pack_map(out, 2);
+        pack_pair_string(out, "workflowId", holders[i].workflow_id);
+        pack_pair_unsigned(out, "incident", holders[i].incident);
+    }
+    counted_close(incidents);
+}
+
 static enum pawl_error slot_values_pack(struct query *query, const struct slots *slots,
-                                        const struct bytes *holders, size_t count,
+                                        const struct holder *holders, size_t count,
                                         struct wait *wait)
 {
     struct buffer *out = query->scratch;
     const size_t begin = out->size;
-    pack_map(out, 3 + (slots->key.size > 0));
+    pack_map(out, 4 + (slots->key.size > 0));
     pack_pair_string(out, "limit", slots_name(slots->type));
     if (slots->key.size > 0)
         pack_pair_string(out, "key", slots->key);
@@ -167,19 +239,20 @@ static enum pawl_error slot_values_pack(struct query *query, const struct slots 
     pack_text(out, "holders");
     pack_array(out, (uint32_t)count);
     for (size_t i = 0; i < count; i++)
-        pack_string(out, holders[i]);
+        pack_string(out, holders[i].workflow_id);
+    incidents_pack(out, holders, count);
 
     pack_text(out, "paused");
     pack_bool(out, wait->is_limit_paused);
     return query_answer_take(query, begin, &wait->slot);
 }
 
-enum pawl_error query_slot_wait(struct query *query, const struct run_row *run, struct wait *wait)
+static enum pawl_error slot_wait(struct query *query, const struct run_row *run, struct wait *wait)
 {
     const struct run_slot *slot = run->slot.elements;
     struct buffer *out = query->scratch;
     struct id128 runs[HOLDERS_MAX + 1];
-    struct bytes holders[HOLDERS_MAX];
+    struct holder holders[HOLDERS_MAX];
     struct slots slots;
     size_t found;
     TRY(wf_slots_open(&query->rows, slots_type(query->arena, run), &slots));
@@ -191,16 +264,63 @@ enum pawl_error query_slot_wait(struct query *query, const struct run_row *run, 
 
     const size_t count = found < HOLDERS_MAX ? found : HOLDERS_MAX;
     for (size_t i = 0; i < count; i++) {
-        struct run_row holder;
-        TRY(find_header(&query->rows, runs[i], &holder));
-        holders[i] = holder.workflow_id;
-        say(out, "%s'%.*s'", i == 0 ? "; held by " : ", ", TEXT_OF(holders[i]));
+        say(out, "%s", i == 0 ? "; held by " : ", ");
+        TRY(holder_say(query, runs[i], &holders[i]));
     }
     if (found > count)
         say(out, " and others");
 
     TRY(query_answer_take(query, begin, &wait->detail));
     return slot_values_pack(query, &slots, holders, count, wait);
+}
+
+static enum pawl_error id_wait_say(struct query *query, const struct query_run *run)
+{
+    const struct run_row *row = &run->row;
+    struct buffer *out = query->scratch;
+    struct workflow_row queue;
+    struct kept_id kept;
+    char ahead[37], first[37];
+    TRY(find_queue(&query->rows, row->namespace_name, row->workflow_id, &queue));
+    TRY(wf_kept_id_get(&query->rows, row->namespace_name, row->workflow_id, &kept));
+
+    if (id128_equal(queue.run, run->id)) {
+        id128_format(kept.run, first);
+        say(out, "it is the first in its queue, and starts ");
+        if (!row->is_held && kept.count > 0)
+            say(out, "when a worker has stopped a revoked step of run %s", first);
+        else
+            say(out, "%s", row->is_held ? "when it is resumed" : "now");
+        return PAWL_OK;
+    }
+
+    struct run_row holder;
+    TRY(find_header(&query->rows, queue.run, &holder));
+    id128_format(row->ahead, ahead);
+    id128_format(queue.run, first);
+    if (id128_equal(queue.run, row->ahead)) {
+        say(out, "it is queued behind run %s, which has the workflow ID", ahead);
+        return obstacle_say(query, queue.run, &holder);
+    }
+
+    say(out, "it is queued behind run %s; run %s has the workflow ID", ahead, first);
+    TRY(obstacle_say(query, queue.run, &holder));
+    say(out, ", and %u runs are queued", queue.queued_count);
+    return PAWL_OK;
+}
+
+enum pawl_error query_queue_wait(struct query *query, const struct query_run *run,
+                                 struct wait *wait)
+{
+    const size_t begin = query->scratch->size;
+    if (run_slot_state(&run->row) == SLOT_WAITING)
+        return slot_wait(query, &run->row, wait);
+
+    if (run_slot_state(&run->row) == SLOT_ASIDE)
+        say(query->scratch, "it returns to the queue of its limit when it is resumed");
+    else
+        TRY(id_wait_say(query, run));
+    return query_answer_take(query, begin, &wait->detail);
 }
 
 /* ---- the list ---- */
@@ -356,7 +476,8 @@ static enum pawl_error limit_pack(struct query *query, struct bytes type, const 
     struct gate_lane whole;
     struct keys_hold keys = {.count = 0};
     TRY(lane_find(query, type, &limit->whole, &whole));
-    const bool is_open = gate_room(&limit->whole, &whole.gate, list->asked_us).count > 0;
+    const struct gate_rule rule = limit_rule_of_whole(limit, &whole);
+    const bool is_open = gate_room(&rule, &whole.gate, list->asked_us).count > 0;
     if (is_open && whole.waiting_count > 0)
         keys = (struct keys_hold){.count = whole.ready_count == 0, .is_of_runs = true};
     else if (is_open)
@@ -364,7 +485,7 @@ static enum pawl_error limit_pack(struct query *query, struct bytes type, const 
     pack_map(query->scratch,
              LIMIT_PAIRS + GATE_PAIRS + WAITING_PAIRS + (has_keys ? KEYS_PAIRS : 0));
     wf_limit_pack(query->scratch, type, limit);
-    gate_pack(query, &limit->whole, &whole.gate, keys, list->asked_us);
+    gate_pack(query, &rule, &whole.gate, keys, list->asked_us);
     TRY(waiting_pack(query, key_ready_prefix(query->arena, type), &whole));
     return has_keys ? keys_pack(query, type, limit, list) : PAWL_OK;
 }
@@ -404,7 +525,10 @@ static enum pawl_error limits_pack(struct query *query, const struct msg_list *l
     for (size_t i = 0; i < found; i++) {
         struct limit limit;
         TRY(codec_decode(&schema_limit, rows[i].value, query->arena, &limit, query->diag));
-        if (limit.is_removed)
+        struct gate_lane whole = {.waiting_count = 0};
+        if (limit.is_removed) /* runs can wait behind the limit of an earlier version */
+            TRY(lane_find(query, rows[i].key, &limit.whole, &whole));
+        if (limit.is_removed && whole.waiting_count == 0)
             continue;
         TRY(limit_pack(query, rows[i].key, &limit, list));
         ++*count_out;

@@ -471,32 +471,11 @@ static enum pawl_error queue_tell(struct search *search)
 {
     const struct run_row *row = &search->run->row;
     struct wait *wait = wait_add(search, WAIT_FOR_QUEUE);
-    struct workflow_row queue;
-    char ahead[37], first[37];
+    const struct run_slot *slot = row->slot.elements;
     wait->since_us = row->is_delayed ? row->started_us : run_due_us(row, row->started_us);
-    if (run_slot_state(row) == SLOT_WAITING)
-        return query_slot_wait(search->query, row, wait);
-
-    TRY(find_queue(&search->query->rows, row->namespace_name, row->workflow_id, &queue));
-    id128_format(row->ahead, ahead);
-    id128_format(queue.run, first);
-    char *text = arena_alloc(search->query->arena, EVENTS_TEXT_MAX);
-    if (text == NULL)
-        return PAWL_E_NO_MEMORY;
-    if (run_slot_state(row) == SLOT_ASIDE)
-        snprintf(text, EVENTS_TEXT_MAX, "it returns to the queue of its limit when it is resumed");
-    else if (id128_equal(queue.run, search->run->id))
-        snprintf(text, EVENTS_TEXT_MAX, "it is the first in its queue, and starts %s",
-                 row->is_held ? "when it is resumed" : "now");
-    else if (id128_equal(queue.run, row->ahead))
-        snprintf(text, EVENTS_TEXT_MAX, "it is queued behind run %s, which has the workflow ID",
-                 ahead);
-    else
-        snprintf(text, EVENTS_TEXT_MAX,
-                 "it is queued behind run %s; run %s has the workflow ID, and %u runs are queued",
-                 ahead, first, queue.queued_count);
-    wait->detail = bytes_string(text);
-    return PAWL_OK;
+    if (run_waits_to_continue(row))
+        wait->since_us = slot->suspended_us;
+    return query_queue_wait(search->query, search->run, wait);
 }
 
 static enum pawl_error start_tell(struct search *search)
@@ -597,6 +576,8 @@ static enum pawl_error state_tell(struct search *search, const struct token_row 
     const bool is_held =
         state.tag == BRANCH_PARKED || (state.tag == BRANCH_CALLING && state.is_held);
     if (search->run->row.is_cancel_deferred && is_held) /* drain_tell has told why */
+        return PAWL_OK;
+    if (run_waits_to_continue(&search->run->row) && is_held) /* so has queue_tell */
         return PAWL_OK;
 
     switch (state.tag) {
@@ -801,7 +782,7 @@ enum pawl_error query_why(struct query *query, const struct query_run *run,
 {
     const struct token_row *tokens = run->row.tokens.elements;
     const size_t token_count = run_status_is_open(run->row.status) ? run->row.tokens.count : 0;
-    const size_t waits_max = 2 * token_count + 2; /* a token and its undo; two for the run */
+    const size_t waits_max = 2 * token_count + 3; /* a token and its undo; three for the run */
     const size_t begin = query->scratch->size;
     struct search search = {.query = query,
                             .run = run,
@@ -827,6 +808,8 @@ enum pawl_error query_why(struct query *query, const struct query_run *run,
         wait->step_count = run->row.unknown_count - run_note_count(&run->row);
         TRY(repairs_find(&search.adviser, NULL, wait));
     }
+    if (run_waits_to_continue(&run->row))
+        TRY(queue_tell(&search));
     drain_tell(&search);
     TRY(question_tell(&search));
     for (size_t i = 0; i < token_count && !run->row.is_quarantined; i++) {

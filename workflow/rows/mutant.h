@@ -66,6 +66,9 @@ enum wf_mutant {
     WF_MUTANT_DELAY_CUT_SHORT,         /* a delayed run begins as soon as it has its ID */
     WF_MUTANT_SLOT_UNCOUNTED,          /* a run that has waited begins without a slot */
     WF_MUTANT_SLOT_UNAWAITED,          /* a run works while it waits for a slot */
+    WF_MUTANT_REVOKED_LEAVES_GATE,     /* a revoked step that still runs is not counted */
+    WF_MUTANT_REVOKED_FREES_SLOT,      /* its run gives its slot to the next one */
+    WF_MUTANT_REVOKED_FREES_ID,        /* a queued run begins beside it */
     WF_MUTANT_SIGNAL_NOT_FORWARDED,    /* a finishing run drops a signal with start */
     WF_MUTANT_SIGNAL_REDELIVERED,      /* only its own run recognises such a signal */
     WF_MUTANT_ERASE_STALE_SCAN,  /* a version is deleted although it was used since the scan */

@@ -353,9 +353,12 @@ static const struct field code_row_fields[] = {
 const struct schema schema_code_row = SCHEMA("code-row", struct code_row, code_row_fields);
 
 static const struct field run_slot_fields[] = {
-    FIELD(struct run_slot, state, 1, FIELD_U8),    FIELD(struct run_slot, key, 2, FIELD_STRING),
-    FIELD(struct run_slot, allowed, 3, FIELD_U32), FIELD(struct run_slot, keyed, 4, FIELD_U32),
+    FIELD(struct run_slot, state, 1, FIELD_U8),
+    FIELD(struct run_slot, key, 2, FIELD_STRING),
+    FIELD(struct run_slot, allowed, 3, FIELD_U32),
+    FIELD(struct run_slot, keyed, 4, FIELD_U32),
     FIELD(struct run_slot, number, 5, FIELD_U64),
+    FIELD(struct run_slot, suspended_us, 6, FIELD_U64),
 };
 static const struct schema schema_run_slot = SCHEMA("run-slot", struct run_slot, run_slot_fields);
 
@@ -613,6 +616,7 @@ static const struct field errand_fields[] = {
     FIELD(struct errand, baggage, 35, FIELD_STRING),
     FIELD(struct errand, workflow_id, 36, FIELD_STRING),
     FIELD(struct errand, task, 47, FIELD_STRING),
+    FIELD(struct errand, kept_run, 60, FIELD_ID),
 };
 static const struct schema schema_errand = SCHEMA("errand", struct errand, errand_fields);
 

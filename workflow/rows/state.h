@@ -438,7 +438,7 @@ enum no_return {
 
 enum slot_state {
     SLOT_NONE = 0,    /* the limit does not count the run */
-    SLOT_WAITING = 1, /* it is in the queue of its key, and has not begun */
+    SLOT_WAITING = 1, /* it is in the queue of its key */
     SLOT_ASIDE = 2,   /* its turn came while it was paused; it returns to the queue when resumed */
     SLOT_HELD = 3,
 };
@@ -450,6 +450,8 @@ struct run_slot {
     uint32_t allowed; /* runs of that key at a time, according to its input; 0: not from there */
     uint32_t keyed;   /* a digest of the expressions that found those two */
     uint64_t number;  /* orders the queue; 0: it has not waited */
+
+    uint64_t suspended_us; /* since when a retried or forked run has waited; 0: it does not */
 };
 
 struct run_row {
@@ -527,6 +529,19 @@ static inline enum slot_state run_slot_state(const struct run_row *run)
     return run->slot.count > 0 ? (enum slot_state)slot->state : SLOT_NONE;
 }
 
+/* It is under way, but has been retried or forked and has no slot yet. */
+static inline bool run_waits_to_continue(const struct run_row *run)
+{
+    const struct run_slot *slot = run->slot.elements;
+    return run->slot.count > 0 && slot->suspended_us != 0;
+}
+
+/* No task and no step of the run begins. */
+static inline bool run_is_suspended(const struct run_row *run)
+{
+    return run->is_held || run_waits_to_continue(run);
+}
+
 static inline bool run_is_paused_by_operator(const struct run_row *run)
 {
     return run->is_held && !run->is_cancel_deferred;
@@ -562,7 +577,8 @@ static inline bool run_awaits_slot(const struct run_row *run)
 /* It waits before its first task: for its time, for its workflow ID or for a slot. */
 static inline bool run_is_unbegun(const struct run_row *run)
 {
-    return run->is_delayed || run_is_queued(run) || run_awaits_slot(run);
+    return run->is_delayed || run_is_queued(run) ||
+           (run_awaits_slot(run) && !run_waits_to_continue(run));
 }
 
 /* Returns the time from which a run counts that was created at `started_us`. A fork has the start
@@ -645,6 +661,7 @@ enum timer_kind {
     TIMER_PARKED = 15,      /* of a quarantined run: holds the timer with key `row`, row `after` */
     TIMER_CREDENTIAL = 20,  /* the issued credential with the public key `row` expires */
     TIMER_ADMISSION = 21,   /* the limit named `row` can let a waiting run begin */
+    TIMER_REVOKED = 25,     /* the revoked step with the key `row` keeps its places no longer */
 };
 
 enum errand_kind {
@@ -679,6 +696,7 @@ struct errand {
     bool leaves_undos;            /* REPORT: what it has done could be undone */
     bool leaves_work;             /* REPORT: some of it cannot be compensated */
     bool repeats;                 /* RETRY: as in struct msg_control */
+    struct id128 kept_run;        /* TERMINATE: it keeps its places until then (slots/kept.h) */
     uint32_t unknown_before, unknown_count; /* OUTCOMES */
     uint32_t handled_before, handled_count; /* likewise */
     uint32_t notes_before, note_count;      /* likewise */

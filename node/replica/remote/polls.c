@@ -137,6 +137,7 @@ static bool slots_settle(struct partition *partition, struct remote_worker *work
          !handouts_recorded(partition, worker->session, MEMORY_HEAD, &decided)))
         return false;
     (void)withdrawn_settle(partition, worker->session, &running, &decided, &decided);
+    worker->admitted_count++;
     return true;
 }
 

@@ -5,6 +5,7 @@
 #include "node/replica/chaos/injection.h"
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/defects.h"
+#include "node/replica/requests/outcomes.h"
 #include "node/replica/requests/pressure.h"
 #include "node/replica/requests/timers.h"
 #include "node/replica/requests/undeploys.h"
@@ -65,6 +66,7 @@ static void engine_decide(void *user)
         .index = call->index,
         .level = partition->members.latest.is.level,
         .level_since_us = partition->commands.level_since_us,
+        .tracks_revoked_steps = true,
         .dispatch = pressure_holds_steps(partition) ? partition->nobody_free : partition->dispatch,
         .arena = arena,
         .computed = attempt->computed,
@@ -73,6 +75,7 @@ static void engine_decide(void *user)
         .version_at_work = &attempt->work.version,
         /* A failed quarantine blames no run, or the next attempt would quarantine it again. */
         .run_at_work = call->defect == NULL ? &attempt->work.run : NULL};
+    outcomes_describe(partition, &context);
     if (command->kind == CMD_TIMER_FIRE && timer_key_is_runless(command->timer_key))
         context.overtaken_us = timers_overtaken_us(partition);
     if (command->kind == CMD_UNDEPLOY)

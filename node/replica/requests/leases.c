@@ -13,6 +13,7 @@
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/commands.h"
 #include "node/replica/requests/defects.h"
+#include "node/replica/requests/outcomes.h"
 #include "node/replica/sessions/attaching.h"
 #include "node/replica/sessions/handouts.h"
 #include "node/replica/sessions/heartbeats.h"
@@ -24,11 +25,41 @@
 
 enum { ROWS_PER_SCAN = 128, LOST_PER_TURN = 128, AGAIN_US = 10000 };
 
+/* Scans the recorded assignments, or the revoked ones. Returns false while rows load. */
+static bool assignments_scan(struct partition *partition, bool are_revoked, struct bytes begin,
+                             struct bytes end, size_t row_max, struct row *rows_out,
+                             size_t *count_out)
+{
+    struct memory_reader reader = {.memory = partition->memory,
+                                   .level = MEMORY_HEAD,
+                                   .arena = &partition->replica->turn_arena};
+    const struct view view = memory_view(&reader);
+    const enum pawl_error error =
+        are_revoked ? wf_revoked_scan(&view, reader.arena, begin, end, row_max, rows_out, count_out)
+                    : view.scan(view.self, TABLE_HANDOUT, begin, end, row_max, rows_out, count_out);
+
+    if (error == PAWL_E_NOT_LOADED)
+        loads_own(partition, partition->role.is_active ? LOAD_LOST : LOAD_HANDOUTS, &reader);
+    return error == PAWL_OK;
+}
+
+/* The same for one session. */
+static bool session_scan(struct partition *partition, const struct client_session *session,
+                         bool are_revoked, size_t row_max, struct row *rows_out, size_t *count_out)
+{
+    struct id128 after = session->id;
+    for (int i = 15; i >= 0 && ++after.byte[i] == 0; i--)
+        continue;
+    return assignments_scan(partition, are_revoked, handout_key_prefix(&session->id),
+                            id128_bytes(&after), row_max, rows_out, count_out);
+}
+
 /* ---- a term's beginning and end ---- */
 
 void leases_begin(struct partition *partition)
 {
     buffer_reset(&partition->leases.cursor);
+    partition->leases.recalls_revoked = false;
     dispatch_clear(partition->dispatch);
     registry_begin(partition);
 }
@@ -68,28 +99,24 @@ static void recall(struct partition *partition, struct id128 id)
     dispatch_take(partition->dispatch, id);
 }
 
-/* Read on in the table of hand-outs; true: to its end. */
-static bool recall_handouts(struct partition *partition)
+/* Read on among the hand-outs or the revoked ones; true: to their end. */
+static bool recall_scan(struct partition *partition, bool are_revoked)
 {
     struct buffer *cursor = &partition->leases.cursor;
     struct row rows[ROWS_PER_SCAN];
     size_t count = ROWS_PER_SCAN;
     while (count == ROWS_PER_SCAN) {
-        struct memory_reader reader = {.memory = partition->memory,
-                                       .level = MEMORY_HEAD,
-                                       .arena = &partition->replica->turn_arena};
-        const struct view view = memory_view(&reader);
-        enum pawl_error error = view.scan(view.self, TABLE_HANDOUT, buffer_bytes(cursor),
-                                          (struct bytes){NULL, 0}, ROWS_PER_SCAN, rows, &count);
-        if (error == PAWL_E_NOT_LOADED)
-            loads_own(partition, LOAD_HANDOUTS, &reader);
-        if (error != PAWL_OK)
+        if (!assignments_scan(partition, are_revoked, buffer_bytes(cursor), bytes_of(NULL, 0),
+                              ROWS_PER_SCAN, rows, &count))
             return false;
         for (size_t i = 0; i < count; i++) {
             struct id128 id;
             struct msg_fence fence;
-            if (handout_key_parse(rows[i].key, &id, &fence))
-                recall(partition, id);
+            if (!handout_key_parse(rows[i].key, &id, &fence))
+                continue;
+            recall(partition, id);
+            if (are_revoked)
+                withdrawn_recall(partition, session_find(partition, id), &fence);
         }
         if (count > 0) { /* the next scan begins right after the last key */
             buffer_reset(cursor);
@@ -98,6 +125,18 @@ static bool recall_handouts(struct partition *partition)
         }
     }
     return true;
+}
+
+static bool recall_handouts(struct partition *partition)
+{
+    struct leases *leases = &partition->leases;
+    if (!leases->recalls_revoked) {
+        if (!recall_scan(partition, false))
+            return false;
+        buffer_reset(&leases->cursor);
+        leases->recalls_revoked = true;
+    }
+    return recall_scan(partition, true);
 }
 
 void leases_activate(struct partition *partition)
@@ -111,6 +150,7 @@ void leases_activate(struct partition *partition)
     if (!is_ready || !cluster_version_is_supported(partition) || !recall_handouts(partition))
         return;
     role_activate(partition);
+    outcomes_inherit(partition);
     for (struct client_session *s = partition->sessions.all.first; s != NULL; s = s->link.next) {
         /* Nobody knows when the previous leader last heard of a worker, so every lease restarts. */
         const uint64_t lease_us =
@@ -135,24 +175,60 @@ void leases_goodbye(struct partition *partition, const struct msg_goodbye *goodb
         session->begun = fences_copy(&goodbye->begun); /* without memory all may have begun */
 }
 
+/* Releases the places of the revoked steps that the session's worker does not run any more.
+ * Returns true if there was none to release. */
+static bool places_release(struct partition *partition, struct client_session *session)
+{
+    struct arena *scratch = &partition->replica->scratch;
+    const struct list listed = {session->withdrawn.at, session->withdrawn.count};
+    struct fences running;
+    size_t count, ended_count = 0;
+    if (!session->withdrawn.keep_places)
+        return true;
+
+    arena_reset(scratch);
+    struct row *rows = arena_room(scratch, SESSION_HELD_MAX * sizeof *rows);
+    if (rows == NULL || !fences_sort(&listed, scratch, &running) ||
+        !session_scan(partition, session, true, SESSION_HELD_MAX, rows, &count))
+        return false;
+    session->withdrawn.keep_places = count > 0;
+
+    struct msg_fence ended[LOST_PER_TURN];
+    for (size_t i = 0; i < count && ended_count < LOST_PER_TURN; i++) {
+        struct msg_fence *fence = &ended[ended_count];
+        struct id128 id;
+        ended_count += handout_key_parse(rows[i].key, &id, fence) &&
+                       (session->is_lost || !(fences_have(&running, fence) ||
+                                              remote_may_omit(partition, session, fence)));
+    }
+    for (size_t i = 0; i < ended_count; i++) {
+        const struct command command = {.kind = CMD_LEASE_LOST,
+                                        .lease = {.session = session->id, .fence = ended[i]}};
+        commands_take(partition, &command, (struct origin){0});
+    }
+    return ended_count == 0;
+}
+
+/* A busy leader drops commands, so this looks again until none is left. */
+static void ended_release(struct partition *partition, struct client_session *session)
+{
+    if (!session->withdrawn.have_ended || session->is_lost)
+        return;
+
+    if (session->losses_waiting == 0 && places_release(partition, session))
+        session->withdrawn.have_ended = false;
+    else
+        sessions_check_by(&partition->sessions, partition->replica->now_us + AGAIN_US);
+}
+
 /* Take back what a lost session holds; true: nothing is left. */
 static bool take_back(struct partition *partition, const struct client_session *session)
 {
-    struct memory_reader reader = {.memory = partition->memory,
-                                   .level = MEMORY_HEAD,
-                                   .arena = &partition->replica->turn_arena};
-    const struct view view = memory_view(&reader);
     struct row rows[LOST_PER_TURN];
     struct msg_fence fences[LOST_PER_TURN];
-    struct id128 id, after = session->id;
+    struct id128 id;
     size_t count, fence_count = 0;
-    for (int i = 15; i >= 0 && ++after.byte[i] == 0; i--)
-        continue;
-    enum pawl_error error = view.scan(view.self, TABLE_HANDOUT, handout_key_prefix(&session->id),
-                                      id128_bytes(&after), LOST_PER_TURN, rows, &count);
-    if (error == PAWL_E_NOT_LOADED)
-        loads_own(partition, LOAD_LOST, &reader);
-    if (error != PAWL_OK)
+    if (!session_scan(partition, session, false, LOST_PER_TURN, rows, &count))
         return false;
     for (size_t i = 0; i < count; i++)
         if (handout_key_parse(rows[i].key, &id, &fences[fence_count]))
@@ -181,7 +257,8 @@ static void lose(struct partition *partition, struct client_session *session)
 
     session_lose(partition, session);
     attaching_forget(partition, session);
-    if (session->losses_waiting == 0 && take_back(partition, session)) {
+    if (session->losses_waiting == 0 && take_back(partition, session) &&
+        places_release(partition, session)) {
         end_session(partition, session);
         return;
     }
@@ -235,6 +312,7 @@ void leases_due(struct partition *partition)
     for (struct client_session *s = partition->sessions.all.first; s != NULL; s = next) {
         next = s->link.next;
         undelivered_revoke(partition, s);
+        ended_release(partition, s);
         if (s->is_lost || s->expires_us <= now_us)
             lose(partition, s);
         else

@@ -3,6 +3,9 @@
  *
  * What is out is rows (TABLE_HANDOUT): a new leader finds them before it decides anything, and
  * renews the lease of each of their sessions in full. Leases are soft state of the leader.
+ *
+ * The same holds for a revoked step that keeps its place in a limit or a queue. The same command
+ * takes it back, also as soon as its worker has let go of it (sessions/withdrawn.h).
  */
 #ifndef PAWL_NODE_REPLICA_LEASES_H
 #define PAWL_NODE_REPLICA_LEASES_H

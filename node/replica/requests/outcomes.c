@@ -10,6 +10,7 @@
 #include "node/replica/chaos/injection.h"
 #include "node/replica/consensus/window.h"
 #include "node/replica/membership/cluster_version.h"
+#include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/reads.h"
 #include "node/replica/sessions/connections.h"
 #include "node/replica/sessions/handouts.h"
@@ -93,6 +94,7 @@ struct outcome *outcome_new(struct partition *partition, struct origin origin,
     *outcome = (struct outcome){.origin = origin,
                                 .index = index,
                                 .decided_us = partition->replica->now_us,
+                                .clock_us = timekeeper_now_us(partition),
                                 .round = round,
                                 .frames = outcome->frames,
                                 .closed_count = decision->closed_count,
@@ -182,6 +184,41 @@ static void leave(struct partition *partition, struct outcome *outcome)
     outcome_free(partition, outcome);
 }
 
+/* An entry belongs to the last stall if it was decided before that began to end. */
+static void lateness_note(struct partition *partition, const struct outcome *outcome)
+{
+    struct outcomes *outcomes = &partition->outcomes;
+    if (!wf_commit_is_late(partition->replica->now_us - outcome->decided_us))
+        return;
+
+    outcomes->late.until_us = timekeeper_now_us(partition);
+    if (outcome->clock_us < outcomes->late.first_us)
+        return;
+    outcomes->late.from_us = outcome->clock_us;
+    outcomes->late.first_us = outcomes->late.until_us;
+}
+
+/* A worker has lost an assignment that is older than a lease. */
+void outcomes_inherit(struct partition *partition)
+{
+    struct outcomes *outcomes = &partition->outcomes;
+    const uint64_t now_us = timekeeper_now_us(partition);
+    const uint64_t lease_us = (uint64_t)SESSION_LEASE_MS * 1000;
+
+    outcomes->late.from_us = now_us > lease_us ? now_us - lease_us : 0;
+    outcomes->late.first_us = outcomes->late.until_us = now_us;
+}
+
+void outcomes_describe(const struct partition *partition, struct command_context *context)
+{
+    const struct outcomes *outcomes = &partition->outcomes;
+    const struct outcome *oldest = outcomes->decided.first;
+
+    context->uncommitted_us = oldest != NULL ? oldest->clock_us : context->now_us;
+    context->late_from_us = outcomes->late.from_us;
+    context->late_until_us = outcomes->late.until_us;
+}
+
 void outcomes_release(struct partition *partition)
 {
     struct outcome_queue *decided = &partition->outcomes.decided;
@@ -190,6 +227,7 @@ void outcomes_release(struct partition *partition)
         NODE_MUTANT(ANSWER_BEFORE_COMMIT) ? UINT64_MAX : partition->window.applied_index;
     while (decided->first != NULL && decided->first->index <= committed) {
         tally_answered(partition, decided->first->decided_us);
+        lateness_note(partition, decided->first);
         leave(partition, take_first(decided));
     }
     while (quiet->first != NULL && quiet->first->index <= committed &&

@@ -17,6 +17,7 @@ struct outcome {
     struct origin origin;
     uint64_t index; /* leaves when this is committed ... */
     uint64_t decided_us;
+    uint64_t clock_us;    /* the same by the cluster's clock */
     uint64_t round;       /* ... and, when not 0, this read round is confirmed */
     struct buffer frames; /* the response, unless nobody asked, then each hand-out's */
     size_t response_bytes;
@@ -45,6 +46,10 @@ void outcomes_add(struct partition *partition, struct outcome *outcome_take);
 void outcomes_add_quiet(struct partition *partition, struct outcome *outcome_take,
                         enum pawl_error overflow);
 void outcomes_release(struct partition *partition);
+/* This leader has just committed what an earlier one decided, possibly long ago. */
+void outcomes_inherit(struct partition *partition);
+/* Tells a decision which earlier ones have not left yet, and which have left late. */
+void outcomes_describe(const struct partition *partition, struct command_context *context);
 void outcomes_fail_all(struct partition *partition);
 void outcomes_done(struct partition *partition);
 

@@ -19,6 +19,7 @@ struct reading;
 
 struct leases {
     struct buffer cursor; /* recorded hand-outs from this key on are still to be found */
+    bool recalls_revoked; /* the cursor has passed them, and is among the revoked ones */
     uint64_t look_due_us; /* monotonic; see chaos/held_steps.h */
 };
 
@@ -104,6 +105,12 @@ struct outcomes {
         quiet;                  /* wrote nothing: by round */
     struct outcome *free_first; /* for decisions to come */
     size_t free_count;
+
+    /* The last stall of commits, by the cluster's clock. */
+    struct {
+        uint64_t from_us;            /* its first entry was decided */
+        uint64_t first_us, until_us; /* its first and its last entry were committed */
+    } late;
 };
 
 struct reading_queue {

@@ -8,6 +8,7 @@
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/sessions/connections.h"
 #include "node/replica/sessions/remote.h"
+#include "node/replica/sessions/withdrawn.h"
 #include "proto/text/callback_token.h"
 
 /* ---- sending ---- */
@@ -154,7 +155,9 @@ static void resend_one(struct partition *partition, struct resend *resend, bool 
         *is_done_out = false;
     } else if (error == PAWL_OK) {
         send_again(partition, session, &handout);
-    } else if (error != PAWL_E_NOT_FOUND) {
+    } else if (error == PAWL_E_NOT_FOUND) { /* it was revoked, and will never arrive */
+        withdrawn_reported(partition, session->id, &resend->fence);
+    } else {
         session_delivery_failed(partition, session,
                                 (struct undelivered){error, handout.run, resend->fence});
         *is_done_out = false;

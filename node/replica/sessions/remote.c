@@ -246,6 +246,14 @@ bool remote_running(const struct remote_worker *worker, struct arena *arena,
     return true;
 }
 
+/* The first poll that this leader sees may be a delayed one, which the worker has given up. */
+bool remote_may_omit(const struct partition *partition, const struct client_session *session,
+                     const struct msg_fence *fence)
+{
+    return session->remote != NULL && session->remote->admitted_count < 2 &&
+           fence->term != partition->role.term;
+}
+
 /* An earlier leader may have sent any fence of its own term. */
 bool remote_was_never_sent(const struct partition *partition, const struct client_session *session,
                            const struct msg_fence *fence)

@@ -37,6 +37,7 @@ struct remote_worker {
     uint64_t since_us;     /* monotonic: the first poll that this leader saw */
     uint64_t due_us;       /* monotonic: the worker is woken then */
     uint64_t sequence;     /* of the newest poll */
+    uint64_t admitted_count; /* of its polls */
     uint64_t sent_index;   /* this leader has sent no fence with a higher index */
     struct buffer offer;   /* a struct msg_attach with the newest poll's types and slots */
     bool is_offer_changed; /* since it was last put in force */
@@ -97,6 +98,9 @@ bool remote_is_running(const struct remote_worker *worker, const struct msg_fenc
 /* All such fences. Returns false if there is no memory. */
 MUST_USE bool remote_running(const struct remote_worker *worker, struct arena *arena,
                              struct fences *running_out);
+/* Whether the newest poll may be older than this assignment, and so fail to list it. */
+bool remote_may_omit(const struct partition *partition, const struct client_session *session,
+                     const struct msg_fence *fence);
 /* Whether the session is a remote worker's that cannot have received this assignment. */
 bool remote_was_never_sent(const struct partition *partition, const struct client_session *session,
                            const struct msg_fence *fence);

@@ -33,6 +33,8 @@ struct client_session {
     struct {
         struct msg_fence *at;
         size_t count, capacity;
+        bool keep_places; /* some of them may, in a limit or a queue */
+        bool have_ended;  /* the worker may have let go of such a one; leases.c finds out */
     } withdrawn; /* withdrawn.c: ended without a report, and may still run there */
     struct undelivered {
         enum pawl_error error; /* PAWL_OK: there is none */

@@ -20,8 +20,17 @@ static bool withdrawn_add(struct partition *partition, struct client_session *se
     return true;
 }
 
+static void places_review(struct partition *partition, struct client_session *session)
+{
+    if (!session->withdrawn.keep_places)
+        return;
+    session->withdrawn.have_ended = true;
+    sessions_check_by(&partition->sessions, partition->replica->now_us);
+}
+
 static void withdrawn_remove(struct partition *partition, struct client_session *session, size_t at)
 {
+    places_review(partition, session);
     session->withdrawn.at[at] = session->withdrawn.at[--session->withdrawn.count];
     partition->withdrawn.count--;
 }
@@ -37,11 +46,23 @@ void withdrawn_forget(struct partition *partition, struct client_session *sessio
 void withdrawn_keep(struct partition *partition, const struct decision_release *release)
 {
     struct client_session *session = session_find(partition, release->session);
+    if (session != NULL)
+        session->withdrawn.keep_places |= release->keeps_places;
     if (session == NULL || session->is_lost)
         return;
     dispatch_withdraw(partition->dispatch, session->id);
-    if (NODE_MUTANT(WITHDRAWN_SLOT_FREED) || !withdrawn_add(partition, session, &release->fence))
+    if (NODE_MUTANT(WITHDRAWN_SLOT_FREED) || !withdrawn_add(partition, session, &release->fence)) {
         dispatch_let_go(partition->dispatch, session->id); /* without memory nobody would later */
+        places_review(partition, session);
+    }
+}
+
+void withdrawn_recall(struct partition *partition, struct client_session *session,
+                      const struct msg_fence *fence)
+{
+    session->withdrawn.keep_places = true;
+    if (!withdrawn_add(partition, session, fence))
+        dispatch_let_go(partition->dispatch, session->id);
 }
 
 /* While a poll is open, it lists everything that the worker can be running. */
@@ -97,6 +118,7 @@ struct fences withdrawn_settle(struct partition *partition, struct client_sessio
 {
     struct msg_fence *ended = arena_array(&partition->replica->scratch, held->count, sizeof *ended);
     struct fences withdrawn = {ended, 0};
+    places_review(partition, session);
     for (size_t i = session->withdrawn.count; i-- > 0;) {
         if (session->withdrawn.at[i].index > partition->window.applied_index)
             continue;

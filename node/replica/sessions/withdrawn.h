@@ -5,6 +5,8 @@
  * any more. So a worker that hangs is given nothing new.
  * 3. They are soft state, like all that is known of sessions; what a session holds is in its list
  * when it attaches to the next leader.
+ * 4. One that keeps its place in a limit or a queue also has a row. That row is released as soon as
+ * the session's list does not have it (requests/leases.c).
  */
 #ifndef PAWL_NODE_REPLICA_WITHDRAWN_H
 #define PAWL_NODE_REPLICA_WITHDRAWN_H
@@ -16,6 +18,9 @@
 
 /* A decision has ended it. */
 void withdrawn_keep(struct partition *partition, const struct decision_release *release);
+/* A new leader has found its row. It counts as running until the session says otherwise. */
+void withdrawn_recall(struct partition *partition, struct client_session *session,
+                      const struct msg_fence *fence);
 /* That is committed. */
 void withdrawn_tell(struct partition *partition, const struct decision_release *release);
 /* A report was decided, whatever came of it: nothing runs for the hand-out any more. */

@@ -224,3 +224,26 @@ def case_runs_wait_for_their_slot_across_a_failover(test):
     pawl('wf', 'result', 'c3')
     with open(served) as file:
         assert re.findall(r'\d', file.read()) == ['0', '2', '3']
+
+
+@pytest.mark.slow
+def test_a_revoked_program_keeps_its_slot_across_a_failover(test):
+    def pawl(*words):
+        return test.pawl_ok(*words, namespace='shop')
+
+    cluster = test.cluster(3).form()
+    pawl('def', 'deploy', test.write('convert.yaml', CONVERT))
+    for i in range(2):
+        pawl('wf', 'start', 'convert', '--id', f'c{i}', '-i', f'{{"team": "acme", "n": {i}}}')
+
+    # The first program ignores its signal, and has the lock until it is killed.
+    books, lock = test.path('books'), test.path('lock')
+    _bank(test, f'trap "" TERM; exec 9>{lock}; flock -n 9 || echo overlap >>{books}; '
+                f'[ -e {books} ] && exit; echo first >>{books}; exec sleep 120')
+    wait_until('the first program', lambda: os.path.exists(books))
+    pawl('wf', 'terminate', 'c0')
+    cluster.leader().kill()
+
+    pawl('wf', 'result', 'c1')
+    with open(books) as file:
+        assert file.read().split() == ['first']

@@ -2,12 +2,15 @@
 #include "proto/messages/remote_messages.h"
 #include "tests/sim/actors/workload.h"
 #include "tests/sim/functions/functions.h"
+#include "tests/sim/run_limits/run_limits.h"
 #include "tests/workflow/ledger/effects.h"
 
 static uint32_t duration_us(struct random *random, struct bytes type)
 {
     if (bytes_equal(type, BYTES_LITERAL("f.slow")))
         return (uint32_t)random_between(random, 200000, 4000000);
+    if (bytes_equal(type, BYTES_LITERAL(SIM_METERED_TYPE))) /* some exceed their timeout */
+        return (uint32_t)random_between(random, 50000, 1600000);
     return (uint32_t)random_between(random, 500, random_chance(random, 100000) ? 3000000 : 300000);
 }
 

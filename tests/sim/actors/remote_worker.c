@@ -338,6 +338,7 @@ static void finish(struct polling_worker *worker, struct remote_task *task)
 {
     struct random *random = &worker->host->random;
     task->state = task->is_revoked && random_chance(random, 700000) ? TASK_DROPPED : TASK_FINISHED;
+    metered_end(worker->host->sim, &task->fence);
     if (task->script.outcome == REPORT_COMPLETED)
         books_perform(&worker->host->sim->promises.books, task->run, &task->fence);
     save(worker, task, task->fence, 2);
@@ -469,6 +470,8 @@ static void poll_answered(struct polling_worker *worker)
     ledger_answer(host->sim, worker->poll.operation,
                   &(struct client_output){.index = exchange->index});
     worker->lease_until_ms = worker->poll.sent_ms + member_number(answer, "leaseMs");
+    metered_heard(host->sim, host->index,
+                  host->sim->events.now_us - (host_now_ms(host) - worker->poll.sent_ms) * 1000);
     for (struct value_cursor at = array_open(answer, "revoked", &left); left > 0; left--)
         revoke(worker, array_next(&at));
     for (struct value_cursor at = array_open(answer, "steps", &left); left > 0; left--)
@@ -580,6 +583,8 @@ struct actor remote_worker_new(struct host *host, bool serves_all)
     for (size_t i = 0; i < sim_step_type_count; i++)
         if (serves_all || random_chance(&random, 600000))
             worker->types[worker->type_count++] = bytes_string(sim_step_types[i]);
+    if (host->sim->plan.has_run_limits)
+        worker->types[worker->type_count++] = BYTES_LITERAL(SIM_METERED_TYPE);
     if (host->sim->plan.has_functions) {
         worker->types[worker->type_count++] = BYTES_LITERAL(SIM_FUNCTION_TYPE);
         worker->types[worker->type_count++] = BYTES_LITERAL(SIM_JOB_TYPE);

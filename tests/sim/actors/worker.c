@@ -178,6 +178,7 @@ static void give_back(struct worker *worker, size_t number, enum report_outcome 
     struct task_held *task = &worker->tasks[number];
     task->state = TASK_OVER;
     task->outcome = (uint8_t)outcome;
+    metered_end(worker->host->sim, &task->fence);
     totals_count(&worker->host->sim->totals, TOTAL_GIVEN_BACK);
     report(worker, number);
 }
@@ -349,6 +350,7 @@ static void timer(void *self, uint64_t number)
     struct task_held *task = &worker->tasks[number];
     const bool has_ended = task->state == TASK_RUNS;
     task->state = TASK_OVER;
+    metered_end(worker->host->sim, &task->fence);
     if (has_ended)
         save(worker->host, task, 2);
     if (has_ended)
@@ -426,6 +428,8 @@ struct actor worker_new(struct host *host, struct bytes namespace_name, bool ser
     for (size_t i = 0; i < sim_step_type_count; i++)
         if (serves_all || random_chance(&random, 600000))
             worker->types[worker->type_count++] = bytes_string(sim_step_types[i]);
+    if (host->sim->plan.has_run_limits)
+        worker->types[worker->type_count++] = BYTES_LITERAL(SIM_METERED_TYPE);
     if (host->sim->plan.has_functions) {
         worker->types[worker->type_count++] = BYTES_LITERAL(SIM_FUNCTION_TYPE);
         worker->types[worker->type_count++] = BYTES_LITERAL(SIM_JOB_TYPE);

@@ -244,12 +244,71 @@ static void test_breaker_closes_when_fewer_probes_are_wanted_than_it_has_had(voi
     assert_int_equal(gate.breaker, BREAKER_CLOSED);
 }
 
+/* A leader with a backlog. Commits take `latency_us`, and none ends during the stall. Returns the
+ * number of steps that reach their workers in ten seconds, and the most within one second. */
+static size_t arrivals_count(const struct gate_rule *rule, uint64_t latency_us, uint64_t stall_us,
+                             size_t *most_out)
+{
+    enum { STEPS_MAX = 16384 };
+    static uint64_t left_us[STEPS_MAX], arrived_us[STEPS_MAX];
+    struct gate gate = {.running = 0};
+    uint64_t late_from_us = 0, late_first_us = 0, late_until_us = 0;
+    size_t left = 0, arrived = 0, oldest = 0;
+
+    *most_out = 0;
+    for (uint64_t now_us = NOW; now_us < NOW + 10 * SECOND; now_us += 1000) {
+        const bool is_stalled = now_us >= NOW + 2 * SECOND && now_us < NOW + 2 * SECOND + stall_us;
+        for (; arrived < left && left_us[arrived] + latency_us <= now_us && !is_stalled;
+             arrived++) {
+            arrived_us[arrived] = now_us;
+            if (now_us - left_us[arrived] <= GATE_COMMIT_US)
+                continue;
+            late_until_us = now_us;
+            if (left_us[arrived] >= late_first_us) {
+                late_from_us = left_us[arrived];
+                late_first_us = now_us;
+            }
+        }
+        while (oldest < arrived && arrived_us[oldest] + SECOND <= now_us)
+            oldest++;
+        *most_out = arrived - oldest > *most_out ? arrived - oldest : *most_out;
+
+        gate_follow_commits(&gate, arrived < left ? left_us[arrived] : now_us, late_from_us,
+                            late_until_us);
+        while (gate_room(rule, &gate, now_us).count > 0) {
+            (void)gate_take(rule, &gate, now_us);
+            left_us[left++] = now_us;
+        }
+        assert_true(gate_room(rule, &gate, now_us).until_us > now_us);
+    }
+    return arrived;
+}
+
+static void test_a_rate_holds_when_commits_stall_or_are_slow(void **)
+{
+    static const struct gate_rule rules[] = {{.rate = 1, .rate_us = SECOND, .burst = 1},
+                                             {.rate = 20, .rate_us = SECOND, .burst = 2},
+                                             {.rate = 1000, .rate_us = SECOND, .burst = 100}};
+    for (const struct gate_rule *rule = rules; rule < rules + 3; rule++) {
+        size_t most;
+        assert_true(arrivals_count(rule, 20000, 0, &most) >= 10 * rule->rate * 99 / 100);
+
+        assert_true(arrivals_count(rule, 2000, 4 * SECOND, &most) >= 5 * rule->rate);
+        assert_true(most <= rule->burst + rule->rate);
+
+        /* Slow commits cost throughput in proportion. */
+        assert_true(arrivals_count(rule, 300000, 0, &most) >= 10 * rule->rate / 4);
+        assert_true(most <= rule->burst + rule->rate);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_gate_without_a_rule_is_open),
         cmocka_unit_test(test_gate_counts_what_is_out),
         cmocka_unit_test(test_gate_keeps_its_rate),
+        cmocka_unit_test(test_a_rate_holds_when_commits_stall_or_are_slow),
         cmocka_unit_test(test_breaker_opens_and_finds_out),
         cmocka_unit_test(test_breaker_never_has_more_probes_out),
         cmocka_unit_test(test_breaker_forgets_old_failures),

@@ -2,107 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "proto/reasons/reasons.h"
-#include "tests/workflow/code/function.h"
-
-#define LIMITED(name, version, limit)                                                              \
-    DRIVER_HEAD(name, version, ", metadata: { pawl: { defaults: standard, runLimit: " limit " } }")
-#define ONE_STEP         "do: [ { a: { call: work } } ]\n"
-#define JOB(limit)       LIMITED("job", "1.0.0", limit) ONE_STEP
-#define ONE_BY_TEAM      "{ key: .team, each: { running: 1 } }"
-#define SLOTS_TEST(name) cmocka_unit_test_setup_teardown(name, setup, driver_teardown)
-
-static const struct bytes space = BYTES_INITIAL("test");
-static size_t seen_count; /* of assignments */
-
-static int setup(void **state)
-{
-    seen_count = 0;
-    const int result = driver_setup(state);
-    worker_put(1, 1000);
-    return result;
-}
-
-/* The first letter of the ID is the team. */
-static void start(const char *id)
-{
-    driver_start("job", id, text("{\"team\": \"%c\"}", id[0]));
-}
-
-static enum pawl_error try_start(const char *id, const char *input, enum conflict_policy policy)
-{
-    const struct msg_start message = {.namespace_name = space,
-                                      .definition = BYTES_LITERAL("job"),
-                                      .workflow_id = bytes_string(id),
-                                      .input = json(input),
-                                      .on_conflict = (uint8_t)policy};
-    return driver_decide((struct command){.kind = CMD_START, .start = message});
-}
-
-/* Returns the workflow IDs of the assignments since the last call, such as "a1 b1". */
-static const char *begun(void)
-{
-    const char *ids = "";
-    for (; seen_count < driven.handout_count; seen_count++) {
-        const struct bytes id = driven.handouts[seen_count].handout.workflow_id;
-        ids = text("%s%s%.*s", ids, ids[0] != '\0' ? " " : "", (int)id.size, (const char *)id.data);
-    }
-    return ids;
-}
-
-static void end_step(const char *id, enum report_outcome outcome)
-{
-    size_t i = driven.handout_count;
-    do
-        assert_true(i-- > 0);
-    while (!bytes_equal(driven.handouts[i].handout.workflow_id, bytes_string(id)));
-
-    struct msg_report message = {.outcome = (uint8_t)outcome};
-    if (outcome == REPORT_FAILED)
-        message.fault = (struct msg_fault){.type = BYTES_LITERAL("no"), .is_final = true};
-    assert_string_equal(report(driven.handouts[i], message), "");
-}
-
-static void finish(const char *id)
-{
-    end_step(id, REPORT_COMPLETED);
-}
-
-static enum pawl_error act(const char *id, enum control_act what)
-{
-    return driver_control(id, (struct msg_control){.act = (uint8_t)what});
-}
-
-/* `argument` is the document of LIMIT_SET, and otherwise the key. */
-static enum pawl_error try_limit(enum limit_act what, const char *argument)
-{
-    struct msg_limit message = {
-        .namespace_name = space, .type = BYTES_LITERAL("pawl.runs.job"), .act = (uint8_t)what};
-    if (what == LIMIT_SET)
-        message.document = json(argument);
-    else
-        message.key = bytes_string(argument);
-    return driver_decide((struct command){.kind = CMD_LIMIT, .limit = message});
-}
-
-static void limit(enum limit_act what, const char *argument)
-{
-    assert_int_equal(try_limit(what, argument), PAWL_OK);
-}
-
-static const char *shown(const char *program)
-{
-    const struct msg_list list = {.namespace_name = space,
-                                  .definition = BYTES_LITERAL("pawl.runs.job")};
-    return driver_ask(REQUEST_LIMIT_LIST, &schema_list, &list, text(".limits[0] | %s", program));
-}
-
-static void assert_rejected(enum pawl_error error, enum reason_id reason, const char *part)
-{
-    assert_int_not_equal(error, PAWL_OK);
-    if (!reason_is(driven.decision.reason, reason) || !strstr(driven.decision.diag.text, part))
-        fail_msg("%s", driven.decision.diag.text);
-}
+#include "proto/messages/peer_messages.h"
+#include "tests/workflow/slots/jobs.h"
 
 static void test_runs_of_a_key_begin_in_order(void **state)
 {
@@ -117,7 +18,7 @@ static void test_runs_of_a_key_begin_in_order(void **state)
                 "[3,3,'keys',['a',2,3],['b',1,0]]");
     assert_json(driver_why("a4", ".waits[0] | [.because, (.values | .holders |= sort)]"),
                 "['run-limit',{'limit':'pawl.runs.job','key':'a','holders':['a1','a2'],"
-                "'paused':false}]");
+                "'incidents':[],'paused':false}]");
 
     finish("b1");
     assert_string_equal(begun(), "");
@@ -301,34 +202,144 @@ static void test_a_run_needs_its_id_before_its_slot(void **state)
     assert_string_equal(begun(), "a1");
 }
 
-static void test_a_retry_or_fork_needs_a_free_slot(void **state)
+static enum pawl_error fork_as(const char *id, const char *task, const char *new_id)
 {
-    (void)state;
-    const struct msg_control fork = {
-        .act = CONTROL_FORK, .task = BYTES_LITERAL("a"), .new_id = BYTES_LITERAL("copy")};
+    return driver_control(id, (struct msg_control){.act = CONTROL_FORK,
+                                                   .task = bytes_string(task),
+                                                   .new_id = bytes_string(new_id)});
+}
+
+static void test_retries_and_forks_wait_at_the_end_of_the_queue(void **)
+{
     driver_deploy(JOB(ONE_BY_TEAM));
     for (int i = 1; i <= 4; i++)
         start(text("a%d", i));
     end_step("a1", REPORT_FAILED);
-    assert_string_equal(begun(), "a1 a2");
-    assert_rejected(act("a1", CONTROL_RETRY), REASON_LIMIT_FULL, "pause the limit");
-    assert_rejected(driver_control("a1", fork), REASON_LIMIT_FULL, "pause the limit");
-
-    limit(LIMIT_PAUSE, "a");
     end_step("a2", REPORT_FAILED);
-    assert_json(driver_why("a3", ".waits[0].values.paused"), "true");
-    control("a1", CONTROL_RETRY);
-    limit(LIMIT_RESUME, "a");
-    assert_string_equal(begun(), "a1");
-    control("a2", CONTROL_CANCEL);
+    assert_string_equal(begun(), "a1 a2 a3");
 
-    limit(LIMIT_PAUSE, "");
+    assert_int_equal(fork_as("a1", "a", "copy"), PAWL_OK);
+    control("a2", CONTROL_RETRY);
+    start("a5");
+    assert_json(driver_show("a2", ".status"), "'waiting'");
+    assert_json(driver_why("a2", "[.waits[] | .because, .values.holders]"), "['run-limit',['a3']]");
+    assert_json(shown("[.running, .waiting]"), "[1,4]");
+
+    const char *order = "", *id = "a3";
+    for (int i = 0; i < 4; i++) {
+        finish(id);
+        id = begun();
+        order = text("%s %s", order, id);
+    }
+    assert_string_equal(order, " a4 copy a2 a5");
+    assert_int_equal(newest_step("a2").handout.attempt, 2);
+}
+
+static void test_a_waiting_retry_spends_no_time_and_can_be_replayed(void **)
+{
+    driver_deploy(LIMITED("job", "1.0.0", ONE_BY_TEAM) //
+                  "do:\n"
+                  "- both:\n"
+                  "    timeout: { after: PT20S }\n"
+                  "    fork:\n"
+                  "      branches:\n"
+                  "      - a: { call: work, timeout: { after: PT10S } }\n"
+                  "      - nap: { wait: PT5S }\n"
+                  "- b: { call: work }\n");
+    start("a1");
+    end_step("a1", REPORT_FAILED);
+    start("a2");
+    driver_advance_ms(5000);
+    finish("a2");
+    assert_string_equal(begun(), "a1 a2 a2");
+
+    control("a1", CONTROL_RETRY);
+    driver_advance_ms(3600000);
+    finish("a2");
+    assert_string_equal(begun(), "a1");
+    assert_int_equal(newest_step("a1").handout.deadline_ms, driven.now_us / 1000 + 10000);
+    driver_advance_ms(9000);
     finish("a1");
-    assert_int_equal(driver_control("a1", fork), PAWL_OK);
-    limit(LIMIT_RESUME, "");
+    assert_string_equal(begun(), "a1");
+
+    /* The second fork replays both the retry's wait and that of the first fork. */
+    assert_int_equal(fork_as("a1", "b", "copy"), PAWL_OK);
+    finish("a1");
     assert_string_equal(begun(), "copy");
+    assert_int_equal(fork_as("copy", "b", "again"), PAWL_OK);
     finish("copy");
-    assert_string_equal(begun(), "a3");
+    assert_string_equal(begun(), "again");
+
+    /* Such a run's timeouts do fire later. */
+    finish("again");
+    start("a3");
+    end_step("a3", REPORT_FAILED);
+    limit(LIMIT_PAUSE, "");
+    control("a3", CONTROL_RETRY);
+    driver_advance_ms(60000);
+    limit(LIMIT_RESUME, "");
+    driver_advance_ms(10001);
+    assert_json(driver_show("a3", "[.status, .fault.status]"), "['faulted',408]");
+}
+
+static void test_a_waiting_retry_is_paused_cancelled_and_terminated(void **)
+{
+    driver_deploy(LIMITED("job", "1.0.0", ONE_BY_TEAM) //
+                  "do:\n"
+                  "- a: { call: work, metadata: { pawl: { compensate: { call: undo } } } }\n"
+                  "- b: { call: work }\n");
+    for (int i = 1; i <= 4; i++)
+        start(text("a%d", i));
+    for (int i = 1; i <= 3; i++) {
+        finish(text("a%d", i));
+        end_step(text("a%d", i), REPORT_FAILED);
+    }
+    for (int i = 1; i <= 3; i++)
+        control(text("a%d", i), CONTROL_RETRY);
+    assert_string_equal(begun(), "a1 a1 a2 a2 a3 a3 a4");
+
+    control("a1", CONTROL_PAUSE);
+    control("a2", CONTROL_CANCEL);
+    assert_string_equal(begun(), "a2"); /* its compensation needs no slot */
+    control("a3", CONTROL_TERMINATE);
+    finish("a2");
+    finish("a4");
+    finish("a4");
+    assert_string_equal(begun(), "a4");
+    assert_json(shown("[.running, .waiting]"), "[0,0]");
+
+    control("a1", CONTROL_RESUME);
+    assert_string_equal(begun(), "a1");
+    finish("a1");
+    assert_null(world_first(&driven, TABLE_TURN));
+}
+
+static void test_a_retried_function_waits(void **)
+{
+    driver_deploy(DRIVER_HEAD("fn", "1.0.0",
+                              ", metadata: { pawl: { runLimit: " ONE_BY_TEAM
+                              " } }") "do: [ { function: { call: pawl.code } } ]\n");
+    for (int i = 1; i <= 2; i++)
+        driver_start("fn", text("a%d", i), "{\"team\": \"a\"}");
+    end_step("a1", REPORT_FAILED);
+    control("a1", CONTROL_GIVE_UP);
+    assert_string_equal(begun(), "a1 a2");
+
+    control("a1", CONTROL_RETRY);
+    assert_string_equal(begun(), "");
+    turn("a2", START RETURN(1), "");
+    assert_string_equal(begun(), "a1");
+}
+
+static void test_a_retry_cannot_wait_before_the_upgrade_is_final(void **)
+{
+    driven.level = OLDEST_LEVEL;
+    driver_deploy(JOB(ONE_BY_TEAM));
+    start("a1");
+    start("a2");
+    end_step("a1", REPORT_FAILED);
+    assert_rejected(act("a1", CONTROL_RETRY), REASON_LIMIT_FULL, "upgrade is final");
+    assert_rejected(fork_as("a1", "a", "copy"), REASON_LIMIT_FULL, "upgrade is final");
 }
 
 static void test_a_changed_limit_applies_to_waiting_runs(void **state)
@@ -357,27 +368,159 @@ static void test_a_changed_limit_applies_to_waiting_runs(void **state)
     assert_null(world_first(&driven, TABLE_TURN));
 }
 
-static void test_a_release_replaces_the_declared_limit(void **state)
+static void test_an_operator_overrides_the_declared_limit(void **)
 {
-    (void)state;
     driver_deploy(JOB(ONE_BY_TEAM));
     for (int i = 1; i <= 4; i++)
         start(text("a%d", i));
     assert_int_equal(try_limit(LIMIT_REMOVE, ""), PAWL_E_CONFLICT);
 
-    limit(LIMIT_SET, "{'running': 2}");
+    limit(LIMIT_SET, "{'key': '.tema', 'each': {'running': 2}}"); /* the runs keep their key */
     assert_string_equal(begun(), "a1 a2");
     limit(LIMIT_REMOVE, "");
     finish("a1");
     assert_string_equal(begun(), "");
-
-    driver_deploy(DRIVER_HEAD("job", "2.0.0", "") ONE_STEP);
-    assert_string_equal(begun(), "a3 a4");
+    finish("a2");
+    assert_string_equal(begun(), "a3");
 }
 
-#define CHILD(name)                                                                                \
-    "{ run: { workflow: { namespace: test, name: " name ", version: latest, "                      \
-    "input: { team: '${ .next.team }', next: '${ .next.next }' } } } }"
+static enum pawl_error start_version(const char *id, const char *version, const char *input)
+{
+    const struct msg_start message = {.namespace_name = space,
+                                      .definition = BYTES_LITERAL("job"),
+                                      .version = bytes_string(version),
+                                      .workflow_id = bytes_string(id),
+                                      .input = json(input)};
+    return driver_decide((struct command){.kind = CMD_START, .start = message});
+}
+
+/* The backlog may also be one that the previous release of pawl has stored. */
+static void backlog_check(const char *first, const char *second, uint32_t level)
+{
+    assert_int_equal(setup(nullptr), 0);
+    driven.level = level;
+    driver_deploy(first);
+    for (int i = 1; i <= 3; i++)
+        assert_int_equal(start_version(text("a%d", i), "1.0.0", "{'team': 'a', 'max': 1}"),
+                         PAWL_OK);
+    driven.level = RELEASE_LEVEL;
+    driver_deploy(second);
+    assert_int_equal(start_version("a4", "1.0.0", "{'team': 'a', 'max': 1}"), PAWL_OK);
+    assert_json(shown("[.running, .waiting]"), "[1,3]");
+
+    for (int i = 1; i <= 4; i++) {
+        assert_string_equal(begun(), text("a%d", i));
+        finish(text("a%d", i));
+    }
+    assert_null(world_first(&driven, TABLE_TURN));
+
+    /* The limit of the old version returns even if the newest has none. */
+    assert_int_equal(start_version("a5", "1.0.0", "{'team': 'a', 'max': 1}"), PAWL_OK);
+    assert_int_equal(start_version("a6", "1.0.0", "{'team': 'a', 'max': 1}"), PAWL_OK);
+    assert_string_equal(begun(), "a5");
+    assert_int_equal(driver_teardown(nullptr), 0);
+}
+
+static void test_a_release_neither_frees_a_backlog_nor_rejects_old_starts(void **)
+{
+    static const char *const firsts[] = {JOB(ONE_BY_TEAM), JOB("{ running: 1 }"),
+                                         JOB("{ key: .team, each: { runningFrom: .max } }")};
+    static const char *const seconds[] = {
+        LIMITED("job", "1.1.0", "{ key: .organisation, each: { running: 1 } }") ONE_STEP,
+        LIMITED("job", "1.1.0", "{ key: .team, each: { runningFrom: .plan } }") ONE_STEP,
+        LIMITED("job", "1.1.0", "{ running: 9, key: .team, each: { running: 5 } }") ONE_STEP,
+        STANDARD_HEAD("job", "1.1.0") ONE_STEP};
+    for (size_t i = 0; i < 3 * 4 * 2; i++)
+        backlog_check(firsts[i % 3], seconds[i / 3 % 4], i < 12 ? RELEASE_LEVEL : OLDEST_LEVEL);
+}
+
+static void test_versions_share_the_slots_and_the_queue_of_a_key(void **)
+{
+    driver_deploy(STANDARD_HEAD("job", "0.9.0") ONE_STEP);
+    driver_deploy(JOB(ONE_BY_TEAM));
+    driver_deploy(LIMITED("job", "1.1.0", "{ key: .org, each: { runningFrom: .max } }") ONE_STEP);
+    assert_int_equal(start_version("old1", "1.0.0", "{'team': 'a'}"), PAWL_OK);
+    assert_int_equal(start_version("old2", "1.0.0", "{'team': 'a'}"), PAWL_OK);
+    for (int i = 1; i <= 3; i++)
+        assert_int_equal(start_version(text("new%d", i), "1.1.0", "{'org': 'a', 'max': 3}"),
+                         PAWL_OK);
+    assert_int_equal(start_version("old3", "1.0.0", "{'team': 'a'}"), PAWL_OK);
+    assert_int_equal(start_version("free", "0.9.0", "{}"), PAWL_OK);
+    assert_string_equal(begun(), "old1 free");
+
+    finish("old1");
+    assert_string_equal(begun(), "old2 new1 new2");
+    finish("old2");
+    assert_string_equal(begun(), "new3");
+    finish("new1");
+    finish("new2");
+    assert_string_equal(begun(), "");
+    assert_json(driver_why("old3", ".waits[0].says | test(\"limit is 1, with 1 running\")"),
+                "true");
+
+    /* The run behind a cancelled one is judged by its own limit. */
+    assert_int_equal(start_version("new4", "1.1.0", "{'org': 'a', 'max': 3}"), PAWL_OK);
+    control("old3", CONTROL_CANCEL);
+    assert_string_equal(begun(), "new4");
+}
+
+static void test_a_higher_total_starves_no_older_run(void **)
+{
+    driver_deploy(JOB("{ running: 1, key: .team }"));
+    start("a1");
+    start("b1");
+    driver_deploy(LIMITED("job", "1.1.0", "{ running: 3, key: .team }") ONE_STEP);
+    start("c1");
+    start("d1");
+    start("e1");
+    assert_string_equal(begun(), "a1");
+
+    finish("a1");
+    assert_string_equal(begun(), "b1 c1 d1");
+}
+
+static void test_a_schedule_whose_input_lacks_the_key_is_rejected(void **)
+{
+    driver_assert_rejected(JOB(ONE_BY_TEAM) "schedule: { every: PT1S }\n", "nothing was deployed");
+
+    driver_deploy(JOB(ONE_BY_TEAM));
+    struct command set = {.kind = CMD_SCHEDULE,
+                          .schedule = {.namespace_name = space,
+                                       .definition = BYTES_LITERAL("job:a"),
+                                       .act = SCHEDULE_SET,
+                                       .settings = json("{'everyMs': 60000}")}};
+    assert_rejected(driver_decide(set), REASON_LIMIT_INPUT_INVALID, "nothing was changed");
+    set.schedule.settings = json("{'everyMs': 60000, 'input': {'team': 'a'}}");
+    assert_int_equal(driver_decide(set), PAWL_OK);
+}
+
+static void test_why_names_the_incidents_that_block_a_run(void **)
+{
+    driver_deploy(DRIVER_HEAD("job", "1.0.0", ", metadata: { pawl: { runLimit: " ONE_BY_TEAM " } }")
+                      ONE_STEP);
+    start("a1");
+    start("a2");
+    assert_int_equal(try_start("a1", "{'team': 'a'}", ON_CONFLICT_QUEUE), PAWL_OK);
+    end_step("a1", REPORT_FAILED);
+    assert_json(driver_why("a2", ".waits[0].values.incidents"),
+                "[{'workflowId':'a1','incident':1}]");
+    assert_json(driver_why("a2", ".waits[0].says | test(\"incident 1: fault at /do/0/a\")"),
+                "true");
+
+    struct msg_target queued = {.namespace_name = space};
+    const char *next = driver_show("a1", ".nextRun");
+    assert_true(id128_parse(bytes_of(next + 1, 36), &queued.run));
+    const struct view view = world_view(&driven);
+    struct bytes why;
+    assert_int_equal(wf_query(driven.engine, &view, REQUEST_WHY,
+                              codec_encode_in(&driven.lasting, &schema_target, &queued),
+                              &driven.lasting, &why, nullptr, &(struct pawl_diag){}),
+                     PAWL_OK);
+    struct why found;
+    assert_int_equal(codec_decode(&schema_why, why, &driven.lasting, &found, nullptr), PAWL_OK);
+    const struct wait *wait = found.waits.elements;
+    assert_non_null(strstr(arena_string(&driven.lasting, wait->detail), "incident 1: fault"));
+}
 
 static void test_a_child_never_waits_for_its_ancestor(void **state)
 {
@@ -410,7 +553,7 @@ static void test_a_child_never_waits_for_its_ancestor(void **state)
     assert_json(driver_show("room", ".status"), "'completed'");
 }
 
-static void test_a_parent_retries_its_child_when_a_slot_is_free(void **state)
+static void test_a_retried_child_waits_for_a_slot(void **state)
 {
     (void)state;
     driver_deploy(JOB(ONE_BY_TEAM));
@@ -423,11 +566,10 @@ static void test_a_parent_retries_its_child_when_a_slot_is_free(void **state)
 
     control("p", CONTROL_RETRY);
     assert_string_equal(begun(), "");
-    assert_json(driver_show("p", ".fault.detail | test(\"no free slot\")"), "true");
-
     finish("a1");
-    control("p", CONTROL_RETRY);
     assert_string_equal(begun(), child);
+    finish(child);
+    assert_json(driver_show("p", ".status"), "'completed'");
 }
 
 static void test_a_defect_in_one_run_stops_no_other(void **state)
@@ -503,11 +645,20 @@ int main(void)
         SLOTS_TEST(test_a_waiting_run_is_cancelled_paused_and_migrated),
         SLOTS_TEST(test_a_waiting_run_keeps_its_id_and_signals),
         SLOTS_TEST(test_a_run_needs_its_id_before_its_slot),
-        SLOTS_TEST(test_a_retry_or_fork_needs_a_free_slot),
+        SLOTS_TEST(test_retries_and_forks_wait_at_the_end_of_the_queue),
+        SLOTS_TEST(test_a_waiting_retry_spends_no_time_and_can_be_replayed),
+        SLOTS_TEST(test_a_waiting_retry_is_paused_cancelled_and_terminated),
+        SLOTS_TEST(test_a_retried_function_waits),
+        SLOTS_TEST(test_a_retry_cannot_wait_before_the_upgrade_is_final),
         SLOTS_TEST(test_a_changed_limit_applies_to_waiting_runs),
-        SLOTS_TEST(test_a_release_replaces_the_declared_limit),
+        cmocka_unit_test(test_a_release_neither_frees_a_backlog_nor_rejects_old_starts),
+        SLOTS_TEST(test_an_operator_overrides_the_declared_limit),
+        SLOTS_TEST(test_versions_share_the_slots_and_the_queue_of_a_key),
+        SLOTS_TEST(test_a_higher_total_starves_no_older_run),
+        SLOTS_TEST(test_a_schedule_whose_input_lacks_the_key_is_rejected),
+        SLOTS_TEST(test_why_names_the_incidents_that_block_a_run),
         SLOTS_TEST(test_a_child_never_waits_for_its_ancestor),
-        SLOTS_TEST(test_a_parent_retries_its_child_when_a_slot_is_free),
+        SLOTS_TEST(test_a_retried_child_waits_for_a_slot),
         SLOTS_TEST(test_a_defect_in_one_run_stops_no_other),
         SLOTS_TEST(test_scheduled_runs_wait),
         SLOTS_TEST(test_a_continuation_keeps_the_slot),

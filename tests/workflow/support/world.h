@@ -34,6 +34,8 @@ struct world {
     const struct defect *defect;     /* for the context of decisions; NULL from the beginning */
     const struct credential_row *by; /* likewise */
     bool keeps_headers_whole;        /* likewise; false from the beginning */
+    bool tracks_revoked_steps;       /* likewise */
+    uint64_t uncommitted_us, late_from_us, late_until_us; /* likewise; 0 from the beginning */
     bool misses_rows;                /* see 2; true from the beginning */
     bool is_checked_inside;          /* see 3; true from the beginning */
     uint32_t missed;                 /* of 16 reads; while a decision is made with misses */

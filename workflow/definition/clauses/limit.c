@@ -387,8 +387,14 @@ enum pawl_error compile_limits(struct compile *compile)
     }
 
     const struct bytes run_limit = run_limit_declared(compile->document);
-    if (run_limit.size > 0)
-        CHECK(compile, whole_read(compile, run_limit, &runs, &limit));
+    if (run_limit.size == 0)
+        return PAWL_OK;
+
+    struct limit *own = ARENA_NEW(compile->arena, struct limit);
+    if (own == NULL)
+        return PAWL_E_NO_MEMORY;
+    compile->definition->run_limit = own;
+    CHECK(compile, whole_read(compile, run_limit, &runs, own));
     return PAWL_OK;
 }
 

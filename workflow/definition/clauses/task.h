@@ -162,6 +162,7 @@ struct definition {
     const struct template *attributes; /* of its runs, found in their input; NULL: none */
     const struct template *priority;   /* likewise */
     const struct schedule *schedule;   /* when they begin by themselves; NULL: they do not */
+    const struct limit *run_limit;     /* gate/gate.h; NULL: it declares none */
     struct task **tasks;
     const struct template *request_title; /* over the input; NULL: none */
     const struct template **on_set;       /* a list that ends with NULL; NULL: it has no `onSet` */

@@ -95,9 +95,9 @@ MUST_USE enum pawl_error query_hold(struct query *query, struct bytes type,
                                     const struct step_row *step, struct bytes *says_out,
                                     uint64_t *until_us_out, bool *is_paused_out); /* limits.c */
 struct wait;
-/* Fills in the wait of a run that is SLOT_WAITING. */
-MUST_USE enum pawl_error query_slot_wait(struct query *query, const struct run_row *run,
-                                         struct wait *wait); /* limits.c */
+/* Fills in the wait of a run for its workflow ID or for a slot. */
+MUST_USE enum pawl_error query_queue_wait(struct query *query, const struct query_run *run,
+                                          struct wait *wait); /* limits.c */
 MUST_USE enum pawl_error query_schedules(struct query *query, const struct msg_list *list,
                                          struct bytes *answer_out); /* schedules.c */
 MUST_USE enum pawl_error query_quotas(struct query *query, struct bytes namespace_name,

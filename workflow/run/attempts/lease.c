@@ -35,6 +35,7 @@
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/throttle/queue.h"
+#include "workflow/run/throttle/revoked.h"
 #include "workflow/run/throttle/verdict.h"
 
 /* The nearest try around the step whose retries are counted; NULL: none. The items of a batch do
@@ -317,8 +318,8 @@ enum pawl_error wf_lease(struct decide *decide)
     struct run run;
     enum pawl_error error =
         changes_get_row(&decide->changes, TABLE_HANDOUT, key, &schema_handout_row, &row);
-    if (error == PAWL_E_NOT_FOUND)
-        return PAWL_OK; /* it ended before */
+    if (error == PAWL_E_NOT_FOUND) /* it ended before; an injected loss stops no handler */
+        return decide->command->lease.is_injected ? PAWL_OK : wf_revoked_release(decide, key);
     TRY(error);
     TRY(changes_delete(&decide->changes, TABLE_HANDOUT, key));
     TRY(wf_decision_release(decide, session, fence));

@@ -1,6 +1,8 @@
 /* Deploying a definition. A version never changes once it is there; deploying the same document
  * again is no change. */
+#include "proto/messages/peer_messages.h"
 #include "proto/value/code_step.h"
+#include "workflow/definition/clauses/schedule.h"
 #include "workflow/run/commands/schedule.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
@@ -12,6 +14,7 @@
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/records/builds.h"
 #include "workflow/run/records/stored_defaults.h"
+#include "workflow/run/slots/slots.h"
 #include "workflow/run/throttle/declared.h"
 
 #include "proto/reasons/reasons.h"
@@ -216,6 +219,22 @@ static enum pawl_error lint_check(struct decide *decide, const struct definition
     return linted->error;
 }
 
+/* Each run of such a schedule would stop before its first task. */
+static enum pawl_error schedule_input_check(struct decide *decide,
+                                            const struct definition *definition)
+{
+    const struct schedule *schedule = definition->schedule;
+    if (schedule == NULL || schedule->filter_count > 0 || definition->run_limit == NULL ||
+        decide->context->level < LEVEL_KEPT_PLACES)
+        return PAWL_OK;
+
+    struct run run = {
+        .row = {.namespace_name = definition->namespace_name, .definition = definition->name},
+        .definition = definition};
+    return wf_slot_input_check(decide, &run, schedule->input,
+                               "no run of the schedule could begin, so nothing was deployed");
+}
+
 static enum pawl_error deploy_new(struct decide *decide, const struct definition *definition)
 {
     struct definition_row row;
@@ -240,6 +259,7 @@ static enum pawl_error deploy_new(struct decide *decide, const struct definition
         TRY(uses_reject(decide, definition));
         TRY(wf_builds_check(decide, definition));
         TRY(lint_check(decide, definition));
+        TRY(schedule_input_check(decide, definition));
     }
     struct definition_warning of_defaults;
     TRY(wf_defaults_warn(decide, definition, is_existing ? &row : NULL, &of_defaults));

@@ -34,6 +34,7 @@
 #include "workflow/run/events/schedule_events.h"
 #include "workflow/run/events/topics.h"
 #include "workflow/run/execute/start.h"
+#include "workflow/run/slots/slots.h"
 #include "workflow/run/warnings/held_start.h"
 #include "workflow/time/time.h"
 
@@ -724,7 +725,10 @@ static enum pawl_error input_check(struct decide *decide, const struct plan *pla
 
     const enum pawl_error error = wf_schema_hold(
         decide, &run, run.definition->tasks[0]->input_schema, plan->schedule->input, "input");
-    return error == PAWL_E_EXPRESSION ? wf_input_reject(decide, "nothing was changed") : error;
+    if (error == PAWL_E_EXPRESSION)
+        return wf_input_reject(decide, "nothing was changed");
+    TRY(error);
+    return wf_slot_input_check(decide, &run, plan->schedule->input, "nothing was changed");
 }
 
 /* `plan->schedule` is NULL if the schedule is new. A pause, the counters and open runs remain. */

@@ -22,7 +22,7 @@ static enum pawl_error limit_remove(struct decide *decide, struct queues *queues
         return wf_reject(decide, PAWL_E_NOT_FOUND,
                          REASON_WITH(decide->arena, LIMIT_NOT_FOUND, named_text("type", type)),
                          "the step type '%.*s' has no limits", TEXT_OF(type));
-    if (wf_rules_are_of_person(limit))
+    if (limit_is_overridden(limit))
         return wf_rules_take_declared(decide, queues);
     if (limit->by.size > 0)
         return wf_reject(decide, PAWL_E_CONFLICT,

@@ -5,6 +5,7 @@
 #include "workflow/run/commands/issued.h"
 #include "workflow/run/commands/schedule.h"
 #include "workflow/run/commands/shed.h"
+#include "workflow/run/control/control.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/request.h"
 #include "workflow/run/events/expiry_batches.h"
@@ -18,6 +19,7 @@
 #include "workflow/run/slots/slots.h"
 #include "workflow/run/throttle/delay.h"
 #include "workflow/run/throttle/id_queue.h"
+#include "workflow/run/throttle/revoked.h"
 #include "workflow/run/throttle/verdict.h"
 
 /* What the innermost task has waited for. While the run is paused it is only noted. */
@@ -26,7 +28,8 @@ static enum pawl_error token_timer(struct decide *decide, struct run *run, struc
     token->row.timer = 0;
     if (token_row_is_draining(&token->row))
         return wf_drain_fire(decide, run, token);
-    if ((run->row.is_held && !WF_MUTANT(PAUSED_RUN_GOES_ON)) || token_row_is_frozen(&token->row))
+    if ((run_is_suspended(&run->row) && !WF_MUTANT(PAUSED_RUN_GOES_ON)) ||
+        token_row_is_frozen(&token->row))
         return PAWL_OK;
     return wf_token_fire(decide, run, token);
 }
@@ -44,7 +47,7 @@ static enum pawl_error frame_timer(struct decide *decide, struct run *run, struc
         *is_found_out = true;
         bool stands;
         TRY(wf_limit_stands(decide, run, token, i, &stands));
-        if (!stands)
+        if (!stands && !run_waits_to_continue(&run->row))
             return wf_limit_fire(decide, run, token, i, is_attempt);
         *(is_attempt ? &frame->attempt_timer : &frame->timeout_timer) = 0; /* wf_limit_extend */
         wf_limit_share(run, token, i);
@@ -56,6 +59,8 @@ static enum pawl_error frame_timer(struct decide *decide, struct run *run, struc
 static enum pawl_error run_timer(struct decide *decide, struct run *run, uint32_t number)
 {
     bool is_found = false;
+    if (number == DEQUEUE_TIMER_NUMBER && run_waits_to_continue(&run->row))
+        return wf_readmit(decide, run);
     if (number == LISTEN_TIMER_NUMBER)
         return wf_events_look(decide, run);
     if (number == DEQUEUE_TIMER_NUMBER)
@@ -86,6 +91,8 @@ static enum pawl_error run_fire(struct decide *decide, struct id128 id, uint32_t
     TRY(error);
     if (!run_status_is_open(run.row.status))
         return PAWL_OK;
+    if (number == DEQUEUE_TIMER_NUMBER)
+        TRY(wf_run_load_pages(decide, &run));
     TRY(wf_run_define(decide, &run));
     TRY(run_timer(decide, &run, number));
     TRY(wf_advance(decide, &run));
@@ -101,8 +108,8 @@ static enum pawl_error admission_fire(struct decide *decide, const struct timer_
     if (!is_admitted)
         return PAWL_OK;
 
-    TRY(wf_run_define(decide, &run));
-    TRY(wf_id_queue_begin(decide, &run));
+    TRY(run_waits_to_continue(&run.row) ? wf_readmit(decide, &run)
+                                        : wf_id_queue_begin(decide, &run));
     TRY(wf_advance(decide, &run));
     return wf_run_finish(decide, &run);
 }
@@ -132,6 +139,7 @@ static enum pawl_error runless_fire(struct decide *decide, const struct timer_ro
     case TIMER_PARKED:
     case TIMER_CREDENTIAL:
     case TIMER_ADMISSION:
+    case TIMER_REVOKED:
         break;
     }
     return PAWL_E_CORRUPT;
@@ -160,6 +168,7 @@ enum pawl_error wf_timer(struct decide *decide)
     if (row.kind == TIMER_ERRAND) {
         wf_blame(decide, row.errand.parent.run); /* until an open child is loaded */
         TRY(wf_errand(decide, &row.errand));
+        TRY(wf_places_release(decide, row.errand.kept_run));
     }
     if (row.kind == TIMER_SCHEDULE)
         TRY(wf_schedule_due(decide, &row.errand, due_us, number));
@@ -168,6 +177,8 @@ enum pawl_error wf_timer(struct decide *decide)
     TRY(changes_delete(&decide->changes, TABLE_TIMER, arena_copy(decide->arena, key)));
     if (row.kind == TIMER_ERRAND || row.kind == TIMER_SCHEDULE || row.kind == TIMER_HEARD)
         return PAWL_OK;
+    if (row.kind == TIMER_REVOKED)
+        return wf_revoked_expire(decide, row.row);
     if (row.kind == TIMER_ADMISSION)
         return admission_fire(decide, &row);
     if (row.kind == TIMER_PARKED)

@@ -11,6 +11,7 @@
 #include "workflow/run/execute/family.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/recovery/halt.h"
+#include "workflow/run/slots/slots.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
@@ -221,6 +222,7 @@ enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct b
             TRY(wf_timeouts_stop(decide, run, token));
         else if (wf_token_state(token).tag == BRANCH_FAILED)
             TRY(wf_halt_timeout_stop(decide, run, token));
+    TRY(wf_slot_reclaim(decide, run));
     run->row.is_held = true;
     TRY(wf_deferred_cancel_drop(decide, run)); /* it was a cancel of the original run */
     TRY(wf_unpause(decide, run));

@@ -370,7 +370,7 @@ static enum pawl_error failed_mend(struct decide *decide, struct run *run, const
 {
     TRY(wf_run_reopen(decide, run));
     if (act != &acts[CONTROL_CANCEL])
-        TRY(wf_slot_seize(decide, run));
+        TRY(wf_slot_reclaim(decide, run));
     const struct bytes link_warning = run->warning.message;
     TRY(act->carry_out(decide, run));
 

@@ -57,6 +57,8 @@ enum pawl_error wf_withdrawal_reject(struct decide *decide, const char *cause);
 /* pause.c */
 MUST_USE enum pawl_error wf_pause(struct decide *decide, struct run *run);
 MUST_USE enum pawl_error wf_unpause(struct decide *decide, struct run *run);
+/* Continues a retried or forked run if it has its slot, or can get it. The caller advances it. */
+MUST_USE enum pawl_error wf_readmit(struct decide *decide, struct run *run);
 /* reopen.c: one that has failed is open again, as if it were paused there. */
 MUST_USE enum pawl_error wf_run_reopen(struct decide *decide, struct run *run);
 /* The same: one that has completed undoes all that is its own, and ends as cancelled.

@@ -325,8 +325,8 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
     }
     if (bytes_equal(branch.version, run->row.version))
         branch.version = bytes_of(NULL, 0);
+    run->row.slot = (struct list){NULL, 0}; /* the replay has none of its own */
     TRY(wf_slot_copy(decide, run, old->slot.count > 0 ? old->slot.elements : NULL));
-    TRY(wf_slot_seize(decide, run));
     TRY(undos_settle(decide, run, past, old, &branch));
     *forked_out = (struct forked){branch.undoes, restarted_count(run)};
     TRY(wf_branch(decide, run, &branch, &event));

@@ -9,7 +9,9 @@
 #include "workflow/run/execute/drain.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/fire.h"
+#include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/slots/slots.h"
 #include "workflow/run/throttle/id_queue.h"
 
 static enum pawl_error deferred_cancel_check(struct decide *decide, const struct run *run)
@@ -44,6 +46,15 @@ static bool has_continued(const struct run *run, const struct token *token)
            !wf_undo_rule_applies(run, wf_run_task(run, wf_token_top(token)), EV_TIMER_FIRED);
 }
 
+static enum pawl_error branches_continue(struct decide *decide, struct run *run)
+{
+    for (struct token *token = run->tokens; token != NULL && run->tokens != NULL;
+         token = token->next)
+        if (!has_continued(run, token))
+            TRY(wf_token_continue(decide, run, token));
+    return wf_coming_expect(decide, run); /* a run that had failed, or is new, has not looked */
+}
+
 enum pawl_error wf_unpause(struct decide *decide, struct run *run)
 {
     TRY(deferred_cancel_check(decide, run));
@@ -63,9 +74,21 @@ enum pawl_error wf_unpause(struct decide *decide, struct run *run)
             wf_ending_token(run) != NULL ? "terminate ends the run as it is"
                                          : "cancel and terminate end the run");
     run->row.is_held = false;
-    for (struct token *token = run->tokens; token != NULL && run->tokens != NULL;
-         token = token->next)
-        if (!has_continued(run, token))
-            TRY(wf_token_continue(decide, run, token));
-    return wf_coming_expect(decide, run); /* a run that had failed, or is new, has not looked */
+    if (run_waits_to_continue(&run->row) && run_slot_state(&run->row) == SLOT_ASIDE)
+        TRY(wf_id_queue_resume(decide, run));
+    return branches_continue(decide, run);
+}
+
+enum pawl_error wf_readmit(struct decide *decide, struct run *run)
+{
+    if (run_is_paused_by_operator(&run->row))
+        return PAWL_OK;
+    TRY(wf_slot_request(decide, run));
+    if (run_awaits_slot(&run->row))
+        return PAWL_OK;
+
+    const struct journal_event event = {.kind = EV_WORKFLOW_DEQUEUED};
+    TRY(wf_journal(decide, run, &event));
+    TRY(wf_limits_resume(decide, run));
+    return run->row.is_held ? PAWL_OK : branches_continue(decide, run);
 }

@@ -433,7 +433,7 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
     TRY(wf_journal(replay->decide, replay->run, event));
     const struct run_row *row = &replay->run->row;
     if (control.act == CONTROL_RESUME ||
-        (control.act == CONTROL_CANCEL && row->is_held && run_has_rules_2(row)))
+        (control.act == CONTROL_CANCEL && run_is_suspended(row) && run_has_rules_2(row)))
         TRY(resume_prepare(replay, lived));
     return wf_control_again(replay->decide, replay->run);
 }
@@ -460,6 +460,17 @@ static enum pawl_error start_again(struct replay *replay, const struct lived *li
     return wf_advance(replay->decide, replay->run);
 }
 
+static enum pawl_error dequeue_again(struct replay *replay, const struct lived *lived)
+{
+    if (run_waits_to_continue(&replay->run->row)) {
+        TRY(resume_prepare(replay, lived));
+        TRY(wf_readmit(replay->decide, replay->run));
+    } else {
+        TRY(wf_id_queue_release(replay->decide, replay->run));
+    }
+    return wf_advance(replay->decide, replay->run);
+}
+
 static enum pawl_error live(struct replay *replay, const struct lived *lived,
                             const struct command *start)
 {
@@ -472,8 +483,7 @@ static enum pawl_error live(struct replay *replay, const struct lived *lived,
     case EV_WORKFLOW_STARTED:
         return start_again(replay, lived, start);
     case EV_WORKFLOW_DEQUEUED:
-        TRY(wf_id_queue_release(replay->decide, replay->run));
-        return wf_advance(replay->decide, replay->run);
+        return dequeue_again(replay, lived);
     case EV_TIMER_FIRED:
         TRY(timer_again(replay, lived->event));
         return wf_advance(replay->decide, replay->run);

@@ -44,7 +44,7 @@ enum command_kind {
     CMD_STEP_REPORT, /* completed or failed, by the worker that holds it */
     CMD_DEPLOY,
     CMD_TIMER_FIRE,   /* internal: a timer is due */
-    CMD_LEASE_LOST,   /* internal: the session of a hand-out is gone */
+    CMD_LEASE_LOST,   /* internal: the session of a hand-out is gone, or has let go of it */
     CMD_DISPATCH,     /* internal: hand out ready steps of a type to sessions with credit */
     CMD_CLOCK_JUMP,   /* internal: put on record that the cluster's clock has jumped forward */
     CMD_CONTROL,      /* a person asks something of one run */
@@ -167,6 +167,12 @@ struct command_context {
     /* No entry of a lower version was decided after this time. 0: there is no such entry. */
     uint64_t level_since_us;
     bool keeps_headers_whole; /* no function is paged out; tests compare a paged run with that */
+    bool ignores_limits;      /* on runs: a scenario tests one run by itself */
+    /* CMD_LEASE_LOST tells when a worker lets go of a revoked step. Otherwise it does at once. */
+    bool tracks_revoked_steps;
+    /* For rates (gate/gate.h). The first is 0 if each decision takes effect immediately. */
+    uint64_t uncommitted_us;              /* no earlier decision waits for its commit */
+    uint64_t late_from_us, late_until_us; /* decisions in between were committed late, at its end */
     uint64_t seed[2];     /* fresh random bits: ids and jitter are drawn from them */
     uint64_t begun_us;    /* not 0: the time of an earlier attempt, which had the same seed */
     const struct dispatch *dispatch;
@@ -209,6 +215,7 @@ struct decision {
         /* Not by its report: it may still run there, and its session is to be told. The slot comes
          * back when the session says that nothing runs for it any more; otherwise at once. */
         bool is_withdrawn;
+        bool keeps_places; /* until CMD_LEASE_LOST: see run/throttle/revoked.h */
     } * releases;
     size_t release_count, withdrawn_count; /* of all, and of those that are so */
     struct decision_readied {              /* steps that now wait for a worker */

@@ -418,10 +418,10 @@ static enum pawl_error go_on_later(struct decide *decide, struct run *run, struc
     return wf_journal_task(decide, run, token, EV_DECISION_CONTINUED, task, bytes_of(NULL, 0));
 }
 
-/* A person has paused the run, or its past ends here. */
+/* A person has paused the run, it waits for a slot, or its past ends here. */
 static bool is_stopped(const struct run *run, const struct task *task)
 {
-    return (run->row.is_held && !WF_MUTANT(PAUSED_RUN_GOES_ON)) ||
+    return (run_is_suspended(&run->row) && !WF_MUTANT(PAUSED_RUN_GOES_ON)) ||
            (task->is_operation && run_holds_operations(&run->row)) ||
            (run->reliving != NULL && task->index != 0 &&
             bytes_equal(run->reliving->last_task, task->pointer));

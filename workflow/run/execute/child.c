@@ -31,6 +31,7 @@
 #include "workflow/run/paging/page_in.h"
 #include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
+#include "workflow/run/slots/kept.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
@@ -43,7 +44,13 @@
 static enum pawl_error errand_send_at(struct decide *decide, struct run *run, uint64_t due_us,
                                       struct id128 owner, const struct errand *errand)
 {
-    const struct timer_row row = {.kind = TIMER_ERRAND, .errand = *errand};
+    struct timer_row row = {.kind = TIMER_ERRAND, .errand = *errand};
+
+    /* The run may end before the steps of its child are even revoked. */
+    if (errand->kind == ERRAND_TERMINATE && wf_places_are_kept(decide)) {
+        row.errand.kept_run = run->id;
+        TRY(wf_places_keep(decide, run));
+    }
     return changes_put_row(&decide->changes, TABLE_TIMER,
                            key_timer(decide->arena, due_us, owner, ++run->row.timer_last),
                            &schema_timer_row, &row, true);

@@ -17,6 +17,7 @@
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/storage/unknown.h"
+#include "workflow/run/throttle/id_queue.h"
 
 static struct token *undecided_find(const struct run *run)
 {
@@ -151,6 +152,8 @@ static bool is_asked_by_branch(const struct run *run, const struct pending_undo 
 
 static enum pawl_error hold_release(struct decide *decide, struct run *run)
 {
+    if (run_waits_to_continue(&run->row))
+        TRY(wf_id_queue_resume(decide, run));
     for (struct token *token = run->tokens; token != NULL && run->tokens != NULL;
          token = token->next)
         TRY(wf_token_continue(decide, run, token));

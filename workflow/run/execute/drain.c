@@ -269,6 +269,9 @@ static enum pawl_error function_notify(struct decide *decide, struct run *run)
 
 enum pawl_error wf_cancel_start(struct decide *decide, struct run *run)
 {
+    if (run_waits_to_continue(&run->row)) /* as for a failed run, a cancel needs no slot */
+        TRY(wf_limits_resume(decide, run));
+
     run->discarded_signal_count = (uint32_t)run->row.arrivals.count;
     return can_notify_function(run) ? function_notify(decide, run)
                                     : wf_drain_and_cancel(decide, run);

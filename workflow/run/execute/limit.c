@@ -3,6 +3,7 @@
 #include "workflow/rows/code/pages.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/evaluate.h"
+#include "workflow/run/slots/slots.h"
 #include "workflow/run/throttle/queue.h"
 
 enum pawl_error wf_limit_task(struct decide *decide, struct run *run, const struct token *token,
@@ -152,6 +153,34 @@ enum pawl_error wf_limit_extend(struct decide *decide, struct run *run, struct t
         if (i + 1 < token->frame_count || !token->row.undoing.is_on)
             frame->held_ms = held_ms < UINT32_MAX ? (uint32_t)held_ms : UINT32_MAX;
         wf_limit_share(run, token, i);
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error frame_postpone(struct decide *decide, struct run *run,
+                                      struct task_frame *frame, uint64_t by_us)
+{
+    const uint64_t now_us = decide->begun_us;
+    frame->started_us = frame->started_us + by_us < now_us ? frame->started_us + by_us : now_us;
+    TRY(limit_move(decide, run, TIMER_TIMEOUT, by_us, &frame->timeout_us, &frame->timeout_timer));
+    return limit_move(decide, run, TIMER_ATTEMPT, by_us, &frame->attempt_us, &frame->attempt_timer);
+}
+
+enum pawl_error wf_limits_resume(struct decide *decide, struct run *run)
+{
+    uint64_t waited_us;
+    TRY(wf_slot_wait_end(decide, run, &waited_us));
+
+    for (struct token *token = run->tokens; token != NULL; token = token->next) {
+        for (uint32_t i = 0; i < token->frame_count; i++) {
+            const struct task_frame *shared = wf_frame_shared(run, token, i);
+            if (shared != NULL)
+                wf_frame_adopt(run, &token->frames[i], shared);
+            else
+                TRY(frame_postpone(decide, run, &token->frames[i], waited_us));
+        }
+        if (step_state_of(&token->row.awaited) == STEP_HELD)
+            token->row.awaited.deadline_us = wf_limit_first_us(token);
     }
     return PAWL_OK;
 }

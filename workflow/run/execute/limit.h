@@ -26,6 +26,9 @@ void wf_limit_share(const struct run *run, const struct token *token, uint32_t d
  * for its retries. */
 MUST_USE enum pawl_error wf_limit_extend(struct decide *decide, struct run *run,
                                          struct token *token, uint64_t since_us);
+/* Ends the wait of a retried or forked run, which then has its slot or needs none. The time that it
+ * has waited counts for none of its timeouts. */
+MUST_USE enum pawl_error wf_limits_resume(struct decide *decide, struct run *run);
 /* Lets the timeouts fire again that expired while the token was frozen. */
 MUST_USE enum pawl_error wf_limits_rearm(struct decide *decide, struct run *run,
                                          struct token *token);

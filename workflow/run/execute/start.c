@@ -25,6 +25,7 @@
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/repetition/caught.h"
+#include "workflow/run/slots/kept.h"
 #include "workflow/run/slots/slots.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/throttle/delay.h"
@@ -45,6 +46,7 @@ struct target {
     bool is_queued;        /* the new run waits until that one has finished */
     uint64_t start_at_us;  /* it waits until then; 0: it is not delayed */
     uint8_t before_status; /* enum run_status */
+    struct id128 keeper;   /* a finished run for whose revoked steps it is queued; or none */
     bool may_inherit;      /* that one has failed, and still has signals */
     bool is_unnamed;       /* the request serves as workflow id, and nothing else names it */
     bool is_successor;     /* it replaces a run that has finished in this decision */
@@ -174,7 +176,7 @@ static enum pawl_error answer_keep(struct decide *decide, struct id128 run,
     struct request_row request = {.run = run,
                                   .workflow_id = start_of(decide)->workflow_id,
                                   .is_existing = is_existing,
-                                  .is_queued = target->is_queued,
+                                  .is_queued = target->is_queued || !id128_is_none(target->keeper),
                                   .start_at_us = target->start_at_us};
     if (target->is_unnamed)
         request.namespace_name = target->namespace_name;
@@ -294,6 +296,17 @@ static enum pawl_error before_resolve(struct decide *decide, struct target *targ
     *is_answered_out = true;
     TRY(answer_keep(decide, target->before, target, true));
     return wf_request_expire(decide, decide->command->request);
+}
+
+static enum pawl_error keeper_find(struct decide *decide, struct target *target)
+{
+    struct kept_id kept;
+    if (start_of(decide)->on_conflict != ON_CONFLICT_QUEUE || target->is_queued)
+        return PAWL_OK;
+
+    TRY(wf_kept_id_get(&decide->changes, target->namespace_name, target->workflow_id, &kept));
+    target->keeper = kept.run;
+    return PAWL_OK;
 }
 
 static enum pawl_error version_find(struct decide *decide, struct target *target)
@@ -651,6 +664,7 @@ static enum pawl_error start_decide(struct decide *decide, bool is_triggered)
     TRY(before_resolve(decide, &target, &is_answered));
     if (is_answered)
         return PAWL_OK;
+    TRY(keeper_find(decide, &target));
     TRY(version_find(decide, &target));
     TRY(run_make(decide, &target, &run));
     run.has_caller |= is_triggered;
@@ -660,7 +674,9 @@ static enum pawl_error start_decide(struct decide *decide, bool is_triggered)
     if (!target.is_queued)
         TRY(run_name(decide, &target, &run));
     TRY(wf_run_enter(decide, &run));
-    if (target.is_queued)
+    if (!id128_is_none(target.keeper))
+        TRY(wf_id_queue_follow(decide, &run, target.keeper));
+    else if (target.is_queued)
         TRY(wf_id_queue_append(decide, &run));
     else if (run.row.is_delayed)
         TRY(wf_id_queue_hold(decide, &run));

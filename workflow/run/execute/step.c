@@ -22,10 +22,12 @@
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/family.h"
 #include "workflow/run/execute/limit.h"
+#include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/recovery/lost_attempt.h"
 #include "workflow/run/repetition/try_guard.h"
 #include "workflow/run/repetition/writes.h"
+#include "workflow/run/slots/kept.h"
 #include "workflow/run/state/correction.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/human.h"
@@ -34,6 +36,7 @@
 #include "workflow/run/state/value.h"
 #include "workflow/run/state/visit.h"
 #include "workflow/run/throttle/queue.h"
+#include "workflow/run/throttle/revoked.h"
 #include "workflow/run/throttle/verdict.h"
 
 struct token *wf_step_token(const struct run *run, uint32_t number)
@@ -401,7 +404,7 @@ static bool is_cancelled(const struct run *run, const struct step_row *step)
 static bool is_held_back(const struct run *run, const struct token *token,
                          const struct step_row *step)
 {
-    return (run->row.is_held && !WF_MUTANT(PAUSED_RUN_GOES_ON)) ||
+    return (run_is_suspended(&run->row) && !WF_MUTANT(PAUSED_RUN_GOES_ON)) ||
            token_row_is_frozen(&token->row) || is_cancelled(run, step);
 }
 
@@ -411,7 +414,7 @@ enum pawl_error wf_step_offer(struct decide *decide, struct run *run, struct tok
     struct id128 session;
     uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
     const struct bytes type = step_type_name(run->row.namespace_name, step->type, room);
-    if (step->is_human && !run->row.is_held && !is_cancelled(run, step)) {
+    if (step->is_human && !run_is_suspended(&run->row) && !is_cancelled(run, step)) {
         TRY(wf_human_open(decide, run, token, step));
         return wf_step_put(decide, run, token, step);
     }
@@ -438,6 +441,22 @@ enum pawl_error wf_step_offer(struct decide *decide, struct run *run, struct tok
     return wf_step_hand_out(decide, run, token, step, session);
 }
 
+/* Unless this decision has its report, the worker may still be running the step. */
+static enum pawl_error assignment_end(struct decide *decide, struct run *run, struct step_row *step)
+{
+    TRY(wf_decision_release(decide, step->session, &step->fence));
+    struct decision_release *release =
+        &decide->decision->releases[decide->decision->release_count - 1];
+    release->keeps_places =
+        release->is_withdrawn && wf_places_are_kept(decide) && !step_is_turn(&run->row, step);
+    if (!release->keeps_places)
+        return wf_verdict_end(decide, run, step);
+
+    const bool is_write = (step->nature == NATURE_WRITE || step->nature == NATURE_MAY_FAIL) &&
+                          wf_effect_is_possible(run, step) && !step->is_finished_by_key;
+    return wf_revoked_keep(decide, run, step, is_write);
+}
+
 enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, struct token *token,
                                  struct step_row *step)
 {
@@ -459,9 +478,9 @@ enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, struct 
     step->assigned_s = 0;
     TRY(changes_delete(&decide->changes, TABLE_HANDOUT,
                        key_handout(decide->arena, step->session, &step->fence)));
-    TRY(wf_verdict_end(decide, run, step));
     if (!wf_decision_take_back(decide, step->session, &step->fence))
-        return wf_decision_release(decide, step->session, &step->fence);
+        return assignment_end(decide, run, step);
+    TRY(wf_verdict_end(decide, run, step));
     step->fence = (struct msg_fence){.index = 0};
     wf_write_rule_out(step);
     return PAWL_OK;

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/decision/timer_rows.h"
@@ -74,8 +75,16 @@ static enum pawl_error lane_get(const struct changes *rows, struct bytes key,
 enum pawl_error wf_slots_open(const struct changes *rows, struct bytes type,
                               struct slots *slots_out)
 {
-    TRY(changes_get_row(rows, TABLE_LIMIT, type, &schema_limit, &slots_out->limit));
-    slots_out->type = type;
+    *slots_out = (struct slots){.type = type};
+    const enum pawl_error error =
+        changes_get_row(rows, TABLE_LIMIT, type, &schema_limit, &slots_out->limit);
+    if (error == PAWL_E_NOT_FOUND) {
+        slots_out->limit = (struct limit){.document = value_empty_map, .is_removed = true};
+        slots_out->is_new = true;
+        return PAWL_OK;
+    }
+
+    TRY(error);
     return lane_get(rows, type, &slots_out->whole);
 }
 
@@ -101,7 +110,8 @@ static uint64_t stride_of(const struct slots *slots)
 /* No rule of a limit on runs depends on the time. */
 static uint32_t whole_room(const struct slots *slots)
 {
-    return gate_room(&slots->limit.whole, &slots->whole.gate, 0).count;
+    const struct gate_rule rule = limit_rule_of_whole(&slots->limit, &slots->whole);
+    return gate_room(&rule, &slots->whole.gate, 0).count;
 }
 
 static uint32_t lane_room(const struct slots *slots)
@@ -115,10 +125,26 @@ static uint32_t lesser(uint32_t a, uint32_t b)
     return a < b ? a : b;
 }
 
+bool wf_slots_of_key_are_full(const struct slots *slots)
+{
+    return slots->key.size > 0 && slots->lane.gate.running >= slots->terms.of_key;
+}
+
+bool wf_slots_of_all_are_full(const struct slots *slots)
+{
+    return slots->whole.gate.running >= slots->terms.of_all;
+}
+
 bool wf_slots_are_free(const struct slots *slots)
 {
-    return slots->lane.waiting_count == 0 && lane_room(slots) > 0 &&
-           whole_room(slots) > slots->whole.ready_count;
+    const struct gate_lane *whole = &slots->whole;
+    if (slots->limit.whole.is_paused || wf_slots_rule(slots).is_paused ||
+        slots->lane.waiting_count > 0 || wf_slots_of_key_are_full(slots))
+        return false;
+
+    /* Runs with a higher limit must not starve the waiting runs of a version with a lower one. */
+    return (uint64_t)whole->gate.running + whole->ready_count < slots->terms.of_all &&
+           (whole->ready_count == 0 || whole_room(slots) > whole->ready_count);
 }
 
 static enum pawl_error turns_scan(const struct changes *rows, struct bytes begin, struct bytes end,
@@ -197,9 +223,35 @@ static enum pawl_error lane_list(struct decide *decide, struct slots *slots, enu
                            nothing);
 }
 
+/* Notes the limit of a run that waits in the lane, or is about to. */
+static void first_note(struct gate_lane *lane, uint32_t running, bool is_own)
+{
+    lane->is_mixed |= !is_own || (lane->waiting_count > 0 && lane->first_running != running);
+    lane->first_running = running;
+}
+
+static void terms_note(struct slots *slots)
+{
+    first_note(&slots->lane, slots->terms.of_key, slots->terms.are_own);
+    first_note(&slots->whole, slots->terms.of_all, slots->terms.are_own);
+}
+
+/* Another run may be the first one now. */
+static void first_forget(struct gate_lane *lane)
+{
+    if (lane->waiting_count == 0) {
+        lane->is_mixed = false;
+        lane->first_running = 0;
+    } else if (lane->is_mixed) {
+        lane->first_running = SLOTS_UNLIMITED;
+    }
+}
+
 static enum pawl_error lane_store(struct decide *decide, struct slots *slots)
 {
     struct gate_lane *lane = &slots->lane;
+    first_forget(&slots->whole);
+
     const uint32_t ready_count = lesser(lane->waiting_count, lane_room(slots));
     assert(slots->whole.ready_count >= lane->ready_count);
     slots->whole.ready_count += ready_count - lane->ready_count;
@@ -245,9 +297,23 @@ enum pawl_error wf_slots_turn(struct decide *decide, struct slots *slots)
         TRY(lane_store(decide, slots));
         return PAWL_E_NOT_FOUND;
     }
+    return PAWL_OK;
+}
 
+void wf_slots_charge(struct slots *slots)
+{
     slots->whole.turn = slots->lane.turn;
     slots->lane.turn += stride_of(slots);
+}
+
+enum pawl_error wf_slots_block(struct decide *decide, struct slots *slots)
+{
+    terms_note(slots);
+    TRY(lane_store(decide, slots));
+    if (slots->lane.place == LANE_TURN) /* it keeps its turn */
+        slots->whole.first_running = slots->terms.of_all;
+
+    assert(slots->lane.place == LANE_SHUT || whole_room(slots) == 0);
     return PAWL_OK;
 }
 
@@ -296,7 +362,10 @@ enum pawl_error wf_slots_move(struct decide *decide, struct slots *slots, struct
                               struct run_slot *slot, enum slot_state state)
 {
     const enum slot_state before = (enum slot_state)slot->state;
+    const bool changes_queue = before == SLOT_WAITING || state == SLOT_WAITING;
     assert(bytes_equal(slot->key, slots->key) && state != before);
+    if (changes_queue && slots->terms.of_all != 0 && decide->context->level >= LEVEL_KEPT_PLACES)
+        terms_note(slots);
 
     if (count_of(&slots->lane, before) != NULL) {
         assert(*count_of(&slots->lane, before) > 0 && *count_of(&slots->whole, before) > 0);
@@ -321,6 +390,8 @@ enum pawl_error wf_slots_move(struct decide *decide, struct slots *slots, struct
         TRY(changes_put_new(&decide->changes, TABLE_TURN,
                             run_key(decide->arena, slots->type, slot, &run), nothing));
     }
+    if (changes_queue)
+        first_forget(&slots->lane);
     return lane_store(decide, slots);
 }
 
@@ -380,6 +451,11 @@ enum pawl_error wf_slots_close(struct decide *decide, struct slots *slots)
     TRY(timers_set(decide, slots));
 
     const bool is_idle = whole->gate.running + whole->waiting_count + whole->timer_count == 0;
+    if (slots->is_new && is_idle)
+        return PAWL_OK;
+    if (slots->is_new)
+        TRY(changes_put_row(&decide->changes, TABLE_LIMIT, slots->type, &schema_limit,
+                            &slots->limit, true));
     if (!slots->limit.is_removed || !is_idle)
         return changes_put_row(&decide->changes, TABLE_LANE, slots->type, &schema_lane, whole,
                                false);

@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "proto/base/utf8.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/rows/find.h"
@@ -10,6 +11,7 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/eval/ask.h"
+#include "workflow/run/slots/kept.h"
 #include "workflow/run/slots/lanes.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/warnings/held_start.h"
@@ -19,7 +21,17 @@ struct claim {
     struct run *run;
     struct run_slot *slot; /* in the run's header; NULL: no limit applies */
     struct slots slots;
+    const struct limit *own; /* of its version, if that applies; NULL: the limit's rules do */
+
+    /* Only for wf_slot_input_check: */
+    struct bytes input;
+    const char *outcome;
 };
+
+static const struct limit *rules_of(const struct claim *claim)
+{
+    return claim->own != NULL ? claim->own : &claim->slots.limit;
+}
 
 /* ---- what the input says ---- */
 
@@ -33,7 +45,7 @@ static enum pawl_error input_reject(struct decide *decide, const struct claim *c
     const struct bytes name = slots_name(claim->slots.type);
     const char *result = "gives another value";
     struct bytes text;
-    if (wf_start_is_unattended(decide, claim->run))
+    if (claim->outcome == NULL && wf_start_is_unattended(decide, claim->run))
         return wf_start_hold(decide, claim->run,
                              (struct doubt){.check = DOUBT_UNFIT_INPUT,
                                             .expression = utf8_cut(expression, 80),
@@ -49,18 +61,21 @@ static enum pawl_error input_reject(struct decide *decide, const struct claim *c
     return wf_reject(decide, PAWL_E_INVALID,
                      REASON_WITH(decide->arena, LIMIT_INPUT_INVALID, named_text("type", name),
                                  named_string("setting", setting)),
-                     "the limit '%.*s' needs %s as '%s', but '%.*s' %s for this input; nothing was "
-                     "started; correct the input or the limit",
-                     TEXT_OF(name), wanted, setting, TEXT_OF(utf8_cut(expression, 80)), result);
+                     "the limit '%.*s' needs %s as '%s', but '%.*s' %s for this input; %s; "
+                     "correct the input or the limit",
+                     TEXT_OF(name), wanted, setting, TEXT_OF(utf8_cut(expression, 80)), result,
+                     claim->outcome != NULL ? claim->outcome : "nothing was started");
 }
 
 /* The value is empty if the expression fails. */
-static enum pawl_error input_ask(struct decide *decide, struct run *run, struct bytes expression,
-                                 struct bytes *value_out)
+static enum pawl_error input_ask(struct decide *decide, const struct claim *claim,
+                                 struct bytes expression, struct bytes *value_out)
 {
-    struct asked asked = {.namespace_name = run->row.namespace_name};
+    struct run *run = claim->run;
+    struct asked asked = {.namespace_name = run->row.namespace_name, .value = claim->input};
     bool is_given;
-    TRY(wf_value_get(decide, run, run->row.input, &asked.value));
+    if (asked.value.size == 0)
+        TRY(wf_value_get(decide, run, run->row.input, &asked.value));
     TRY(wf_ask_text(decide, expression, asked, value_out, &is_given));
     if (!is_given)
         *value_out = bytes_of(NULL, 0);
@@ -69,9 +84,9 @@ static enum pawl_error input_ask(struct decide *decide, struct run *run, struct 
 
 static enum pawl_error key_find(struct decide *decide, struct claim *claim, enum input_rule rule)
 {
-    const struct bytes expression = claim->slots.limit.key;
+    const struct bytes expression = rules_of(claim)->key;
     struct bytes value;
-    TRY(input_ask(decide, claim->run, expression, &value));
+    TRY(input_ask(decide, claim, expression, &value));
     if (value.size > 0 && value_kind_of(value) != VALUE_MAP && value_kind_of(value) != VALUE_ARRAY)
         TRY(limit_key_of(value, decide->arena, &claim->slot->key));
 
@@ -83,10 +98,10 @@ static enum pawl_error key_find(struct decide *decide, struct claim *claim, enum
 static enum pawl_error allowed_find(struct decide *decide, struct claim *claim,
                                     enum input_rule rule)
 {
-    const struct bytes expression = claim->slots.limit.allowed;
+    const struct bytes expression = rules_of(claim)->allowed;
     struct bytes value;
     int64_t number;
-    TRY(input_ask(decide, claim->run, expression, &value));
+    TRY(input_ask(decide, claim, expression, &value));
     if (value.size > 0 && value_integer(value, &number) && number >= 1 && number <= 1000000)
         claim->slot->allowed = (uint32_t)number;
 
@@ -101,29 +116,66 @@ static uint32_t keyed_of(const struct limit *limit)
     return limit->key.size > 0 ? (uint32_t)wf_sum(wf_sum(0, limit->key), limit->allowed) | 1 : 0;
 }
 
-/* Selects the lane of an uncounted run, whose key is found again if an expression has changed. */
+/* Finds the key and the number again if an expression has changed. A run for which the new one
+ * gives no key keeps its old key, because it would otherwise escape the limit. */
+static enum pawl_error input_read(struct decide *decide, struct claim *claim, enum input_rule rule)
+{
+    const struct limit *limit = rules_of(claim);
+    struct run_slot *slot = claim->slot;
+    const struct bytes key_before = slot->key;
+    if (slot->keyed == keyed_of(limit))
+        return PAWL_OK;
+
+    slot->keyed = keyed_of(limit);
+    slot->key = bytes_of(NULL, 0);
+    slot->allowed = 0;
+    if (limit->key.size > 0)
+        TRY(key_find(decide, claim, rule));
+    if (limit->key.size > 0 && slot->key.size == 0)
+        slot->key = key_before;
+    return limit->allowed.size > 0 ? allowed_find(decide, claim, rule) : PAWL_OK;
+}
+
+static void terms_find(struct claim *claim)
+{
+    const struct limit *limit = rules_of(claim);
+    struct slots *slots = &claim->slots;
+    uint32_t weight;
+
+    /* The newest start sets the number only for the runs that compute it in the same way. */
+    const bool is_apart =
+        claim->own != NULL && slots->lane.keyed != 0 && slots->lane.keyed != claim->slot->keyed;
+    const struct gate_lane lane = {.allowed =
+                                       is_apart ? claim->slot->allowed : slots->lane.allowed};
+    const uint32_t of_key = limit_rule_of_lane(limit, slots->key, &lane, &weight).running;
+    slots->terms = (struct slot_terms){.of_key = of_key > 0 ? of_key : SLOTS_UNLIMITED,
+                                       .of_all = limit->whole.running > 0 ? limit->whole.running
+                                                                          : SLOTS_UNLIMITED,
+                                       .are_own = claim->own != NULL};
+}
+
+static void number_set(const struct decide *decide, struct claim *claim)
+{
+    if (claim->slot->allowed == 0)
+        return;
+
+    claim->slots.lane.allowed = claim->slot->allowed;
+    if (decide->context->level >= LEVEL_KEPT_PLACES)
+        claim->slots.lane.keyed = claim->slot->keyed;
+}
+
+/* Selects the lane of an uncounted run, and finds its terms. */
 static enum pawl_error lane_find(struct decide *decide, struct claim *claim, enum input_rule rule)
 {
-    const struct limit *limit = &claim->slots.limit;
-    struct run_slot *slot = claim->slot;
-    assert(slot->state == SLOT_NONE || slot->state == SLOT_ASIDE);
-
-    if (slot->keyed != keyed_of(limit)) {
-        *slot = (struct run_slot){
-            .state = slot->state, .keyed = keyed_of(limit), .number = slot->number};
-        if (limit->key.size > 0)
-            TRY(key_find(decide, claim, rule));
-        if (limit->allowed.size > 0)
-            TRY(allowed_find(decide, claim, rule));
-    }
+    assert(claim->slot->state == SLOT_NONE || claim->slot->state == SLOT_ASIDE);
+    TRY(input_read(decide, claim, rule));
 
     /* A new start has the newest number, for example after the customer has changed plans. */
-    TRY(wf_slots_select(&decide->changes, &claim->slots, slot->key));
-    const bool lacks_number = limit->allowed.size > 0 && slot->allowed == 0;
-    const bool is_newest =
-        rule == INPUT_REQUIRED && !lacks_number && !run_is_queued(&claim->run->row);
+    TRY(wf_slots_select(&decide->changes, &claim->slots, claim->slot->key));
+    const bool is_newest = rule == INPUT_REQUIRED && !run_is_queued(&claim->run->row);
     if (is_newest || claim->slots.lane.allowed == 0)
-        claim->slots.lane.allowed = slot->allowed;
+        number_set(decide, claim);
+    terms_find(claim);
     return PAWL_OK;
 }
 
@@ -140,18 +192,56 @@ static enum pawl_error slot_attach(struct decide *decide, struct run *run, struc
     return PAWL_OK;
 }
 
-/* A removed limit counts no further run. */
+/* A migration changes neither the key nor the limit. */
+static enum pawl_error own_find(struct decide *decide, struct claim *claim)
+{
+    const struct definition *definition = claim->run->definition;
+    const struct run_row *row = &claim->run->row;
+    claim->own = NULL;
+    if (decide->context->level < LEVEL_KEPT_PLACES || limit_is_overridden(&claim->slots.limit))
+        return PAWL_OK;
+
+    if (row->past_versions.count > 0) {
+        const struct past_version *first = row->past_versions.elements;
+        const struct run_row started = {.namespace_name = row->namespace_name,
+                                        .definition = row->definition,
+                                        .version = first->version};
+        TRY(wf_version_get(decide, &started, &definition));
+    }
+    claim->own = definition->run_limit;
+    return PAWL_OK;
+}
+
+/* Returns whether the limit's own rules count a run that has none from its version. */
+static bool binds_all(const struct decide *decide, const struct limit *limit)
+{
+    return decide->context->level < LEVEL_KEPT_PLACES ? !limit->is_removed
+                                                      : limit_is_overridden(limit);
+}
+
+static enum pawl_error limit_open(struct decide *decide, struct run *run, struct claim *claim_out)
+{
+    *claim_out = (struct claim){.run = run};
+    TRY(wf_slots_open(&decide->changes, slots_type(decide->arena, &run->row), &claim_out->slots));
+    return own_find(decide, claim_out);
+}
+
+static bool is_bound(const struct decide *decide, const struct claim *claim)
+{
+    return !decide->context->ignores_limits &&
+           (claim->own != NULL || binds_all(decide, &claim->slots.limit));
+}
+
+/* A pause also holds the versions that declare no limit. */
 static enum pawl_error claim_open(struct decide *decide, struct run *run, struct claim *claim_out)
 {
-    claim_out->run = run;
     claim_out->slot = NULL;
     if (run->reliving != NULL)
         return PAWL_OK;
 
-    const enum pawl_error error =
-        wf_slots_open(&decide->changes, slots_type(decide->arena, &run->row), &claim_out->slots);
-    if (error != PAWL_OK || claim_out->slots.limit.is_removed)
-        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    TRY(limit_open(decide, run, claim_out));
+    if (!is_bound(decide, claim_out) && !claim_out->slots.limit.whole.is_paused)
+        return PAWL_OK;
 
     if (run->row.slot.count == 0)
         TRY(slot_attach(decide, run, (struct run_slot){.state = SLOT_NONE}));
@@ -166,26 +256,14 @@ static enum pawl_error claim_close(struct decide *decide, struct claim *claim,
     return wf_slots_close(decide, &claim->slots);
 }
 
-static bool is_whole_full(const struct slots *slots)
-{
-    const uint32_t running = slots->limit.whole.running;
-    return running > 0 && slots->whole.gate.running >= running;
-}
-
-static bool is_lane_full(const struct slots *slots)
-{
-    const uint32_t running = wf_slots_rule(slots).running;
-    return running > 0 && slots->lane.gate.running >= running;
-}
-
 /* Another holder might end first, but it might as well start such a child itself. A child that
  * waits for a pause or its turn is safe: a slot is free, and whoever takes it meets this check. */
 static enum pawl_error ancestors_check(struct decide *decide, const struct claim *claim)
 {
     const struct run_row *row = &claim->run->row;
-    const bool is_all = is_whole_full(&claim->slots);
+    const bool is_all = wf_slots_of_all_are_full(&claim->slots);
     struct run_row above = *row;
-    if (!is_all && !is_lane_full(&claim->slots))
+    if (!is_all && !wf_slots_of_key_are_full(&claim->slots))
         return PAWL_OK;
 
     for (uint32_t depth = row->parent.depth; depth > 0 && above.parent.step != 0; depth--) {
@@ -227,7 +305,7 @@ static enum pawl_error entered_claim(struct decide *decide, struct run *run, enu
     if (claim.slot == NULL)
         return PAWL_OK;
 
-    TRY(lane_find(decide, &claim, rule));
+    TRY(lane_find(decide, &claim, is_bound(decide, &claim) ? rule : INPUT_OPTIONAL));
     if (run_is_queued(&run->row) || run->row.is_delayed)
         return PAWL_OK;
     if (wf_slots_are_free(&claim.slots))
@@ -240,6 +318,21 @@ static enum pawl_error entered_claim(struct decide *decide, struct run *run, enu
 enum pawl_error wf_slot_claim(struct decide *decide, struct run *run)
 {
     return entered_claim(decide, run, INPUT_REQUIRED);
+}
+
+enum pawl_error wf_slot_input_check(struct decide *decide, struct run *run, struct bytes input,
+                                    const char *outcome)
+{
+    struct claim claim;
+    struct run_slot slot = {.state = SLOT_NONE};
+    TRY(limit_open(decide, run, &claim));
+    if (!is_bound(decide, &claim))
+        return PAWL_OK;
+
+    claim.slot = &slot;
+    claim.input = input.size > 0 ? input : value_null;
+    claim.outcome = outcome;
+    return input_read(decide, &claim, INPUT_REQUIRED);
 }
 
 enum pawl_error wf_slot_copy(struct decide *decide, struct run *run, const struct run_slot *slot)
@@ -268,7 +361,7 @@ enum pawl_error wf_slot_inherit(struct decide *decide, struct run *run, const st
 
     TRY(wf_slots_select(&decide->changes, &claim.slots, claim.slot->key));
     if (!claim.slots.lane.has_row)
-        claim.slots.lane.allowed = claim.slot->allowed;
+        number_set(decide, &claim);
     return claim_close(decide, &claim, SLOT_HELD);
 }
 
@@ -279,6 +372,10 @@ enum pawl_error wf_slot_request(struct decide *decide, struct run *run)
         return PAWL_OK;
 
     TRY(claim_open(decide, run, &claim));
+    if (claim.slot == NULL && run_waits_to_continue(&run->row)) {
+        ((struct run_slot *)run->row.slot.elements)->state = SLOT_NONE;
+        return PAWL_OK;
+    }
     if (claim.slot == NULL) {
         run->row.slot = (struct list){NULL, 0};
         return PAWL_OK;
@@ -288,24 +385,74 @@ enum pawl_error wf_slot_request(struct decide *decide, struct run *run)
     return claim_close(decide, &claim, wf_slots_are_free(&claim.slots) ? SLOT_HELD : SLOT_WAITING);
 }
 
-enum pawl_error wf_slot_seize(struct decide *decide, struct run *run)
+/* ---- a run that is under way ---- */
+
+/* Older nodes cannot suspend a run, so it takes a free slot ahead of the queue, or is rejected. */
+static enum pawl_error slot_seize(struct decide *decide, struct claim *claim)
+{
+    if (!wf_slots_of_all_are_full(&claim->slots) && !wf_slots_of_key_are_full(&claim->slots))
+        return claim_close(decide, claim, SLOT_HELD);
+
+    const struct bytes name = slots_name(claim->slots.type);
+    return wf_reject(decide, PAWL_E_CONFLICT,
+                     REASON_WITH(decide->arena, LIMIT_FULL, named_text("type", name)),
+                     "the limit '%.*s' has no free slot for this run, which can wait for one only "
+                     "when the cluster's upgrade is final; nothing was changed",
+                     TEXT_OF(name));
+}
+
+static enum pawl_error suspension_recall(struct decide *decide, struct run *run)
+{
+    const struct list *list = &run->reliving->record->events;
+    const struct journal_event *end = (const struct journal_event *)list->elements + list->count;
+    for (const struct journal_event *event = run->reliving->event; event < end; event++) {
+        if (event->kind != EV_WORKFLOW_QUEUED)
+            continue;
+        TRY(slot_attach(decide, run, (struct run_slot){.suspended_us = decide->context->now_us}));
+        return wf_journal(decide, run, event);
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_slot_reclaim(struct decide *decide, struct run *run)
 {
     struct claim claim;
+    if (run->reliving != NULL)
+        return suspension_recall(decide, run);
+    if (run->row.slot.count > 0)
+        TRY(wf_kept_slot_return(decide, run));
+    if (run_slot_state(&run->row) == SLOT_HELD)
+        return PAWL_OK;
+
     TRY(claim_open(decide, run, &claim));
     if (claim.slot == NULL)
         return PAWL_OK;
 
     TRY(lane_find(decide, &claim, INPUT_OPTIONAL));
-    if (!is_whole_full(&claim.slots) && !is_lane_full(&claim.slots))
+    if (decide->context->level < LEVEL_KEPT_PLACES)
+        return slot_seize(decide, &claim);
+    if (wf_slots_are_free(&claim.slots))
         return claim_close(decide, &claim, SLOT_HELD);
 
-    const struct bytes name = slots_name(claim.slots.type);
-    return wf_reject(decide, PAWL_E_CONFLICT,
-                     REASON_WITH(decide->arena, LIMIT_FULL, named_text("type", name)),
-                     "the limit '%.*s' has no free slot for this run; nothing was changed; try "
-                     "again when a run has ended; pause the limit to keep that slot from waiting "
-                     "runs",
-                     TEXT_OF(name));
+    TRY(ancestors_check(decide, &claim));
+    claim.slot->number = 0; /* it joins the end of the queue */
+    claim.slot->suspended_us = decide->context->now_us;
+    TRY(claim_close(decide, &claim, SLOT_WAITING));
+
+    const struct journal_event event = {.kind = EV_WORKFLOW_QUEUED,
+                                        .type = slots_name(claim.slots.type)};
+    return wf_journal(decide, run, &event);
+}
+
+enum pawl_error wf_slot_wait_end(struct decide *decide, struct run *run, uint64_t *waited_us_out)
+{
+    struct run_slot *slot = run->row.slot.elements;
+    assert(run_waits_to_continue(&run->row));
+
+    const uint64_t now_us = decide->context->now_us;
+    *waited_us_out = now_us > slot->suspended_us ? now_us - slot->suspended_us : 0;
+    slot->suspended_us = 0;
+    return slot->state == SLOT_HELD ? PAWL_OK : wf_slot_leave(decide, run);
 }
 
 /* ---- passing it on ---- */
@@ -313,6 +460,9 @@ enum pawl_error wf_slot_seize(struct decide *decide, struct run *run)
 enum pawl_error wf_slot_leave(struct decide *decide, struct run *run)
 {
     struct claim claim = {.run = run, .slot = run->row.slot.elements};
+    claim.slot->suspended_us = 0;
+    if (claim.slot->state == SLOT_HELD && !WF_MUTANT(REVOKED_FREES_SLOT))
+        TRY(wf_kept_slot_take(decide, run));
     if (claim.slot->state == SLOT_NONE || claim.slot->state == SLOT_ASIDE) {
         claim.slot->state = SLOT_NONE;
         return PAWL_OK;
@@ -321,6 +471,21 @@ enum pawl_error wf_slot_leave(struct decide *decide, struct run *run)
     TRY(wf_slots_open(&decide->changes, slots_type(decide->arena, &run->row), &claim.slots));
     TRY(wf_slots_select(&decide->changes, &claim.slots, claim.slot->key));
     return claim_close(decide, &claim, SLOT_NONE);
+}
+
+/* Takes the first run out of the selected lane: until it is resumed, or for the lane of its key. */
+static enum pawl_error first_remove(struct decide *decide, struct claim *claim, bool is_stopped)
+{
+    struct slots *slots = &claim->slots;
+    struct run *run = claim->run;
+    wf_slots_charge(slots);
+    TRY(wf_slots_move(decide, slots, run->id, claim->slot, SLOT_ASIDE));
+    if (!is_stopped) {
+        TRY(lane_find(decide, claim, INPUT_OPTIONAL));
+        TRY(wf_slots_move(decide, slots, run->id, claim->slot, SLOT_WAITING));
+    }
+    TRY(wf_slots_close(decide, slots));
+    return wf_header_put(decide, run->id, &run->row, false);
 }
 
 /* Gives the first run of the selected lane its slot, unless it cannot use it. */
@@ -332,23 +497,24 @@ static enum pawl_error first_admit(struct decide *decide, struct claim *claim)
     size_t count;
     TRY(wf_slots_waiters(&decide->changes, slots, 1, &id, &count));
     assert(count == 1);
-    TRY(wf_run_load_header(decide, id, run));
+    TRY(wf_run_load(decide, id, run));
     assert(run_slot_state(&run->row) == SLOT_WAITING);
     claim->slot = run->row.slot.elements;
+    if (run_is_paused_by_operator(&run->row) || run->row.is_quarantined)
+        return first_remove(decide, claim, true);
 
-    const bool is_stopped = run->row.is_held || run->row.is_quarantined;
-    const bool is_astray =
-        slots->limit.key.size > 0 && claim->slot->keyed != keyed_of(&slots->limit);
-    if (!is_stopped && !is_astray)
-        return claim_close(decide, claim, WF_MUTANT(SLOT_UNCOUNTED) ? SLOT_NONE : SLOT_HELD);
+    TRY(wf_run_define(decide, run));
+    TRY(own_find(decide, claim));
+    if (rules_of(claim)->key.size > 0 && claim->slot->keyed != keyed_of(rules_of(claim)))
+        return first_remove(decide, claim, false);
 
-    TRY(wf_slots_move(decide, slots, id, claim->slot, SLOT_ASIDE));
-    if (!is_stopped) {
-        TRY(lane_find(decide, claim, INPUT_OPTIONAL));
-        TRY(wf_slots_move(decide, slots, id, claim->slot, SLOT_WAITING));
+    terms_find(claim);
+    if (wf_slots_of_key_are_full(slots) || wf_slots_of_all_are_full(slots)) {
+        TRY(wf_slots_block(decide, slots));
+        return wf_slots_close(decide, slots);
     }
-    TRY(wf_slots_close(decide, slots));
-    return wf_header_put(decide, id, &run->row, false);
+    wf_slots_charge(slots);
+    return claim_close(decide, claim, WF_MUTANT(SLOT_UNCOUNTED) ? SLOT_NONE : SLOT_HELD);
 }
 
 enum pawl_error wf_slot_admit(struct decide *decide, struct bytes type, struct run *run_out,
@@ -358,9 +524,9 @@ enum pawl_error wf_slot_admit(struct decide *decide, struct bytes type, struct r
     struct slots *slots = &claim.slots;
     *is_admitted_out = false;
 
-    enum pawl_error error = wf_slots_open(&decide->changes, arena_copy(decide->arena, type), slots);
-    if (error != PAWL_OK) /* the test of a definition stores no limits */
-        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    TRY(wf_slots_open(&decide->changes, arena_copy(decide->arena, type), slots));
+    if (slots->is_new) /* the test of a definition stores no limits */
+        return PAWL_OK;
     assert(slots->whole.timer_count > 0);
     slots->whole.timer_count--;
 
@@ -369,7 +535,7 @@ enum pawl_error wf_slot_admit(struct decide *decide, struct bytes type, struct r
         return wf_slots_close(decide, slots);
     }
 
-    error = wf_slots_turn(decide, slots);
+    enum pawl_error error = wf_slots_turn(decide, slots);
     if (error == PAWL_E_NOT_FOUND)
         return wf_slots_close(decide, slots);
     if (error == PAWL_OK)

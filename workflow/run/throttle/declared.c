@@ -39,12 +39,6 @@ enum pawl_error wf_rules_take_declared(struct decide *decide, struct queues *que
     return PAWL_OK;
 }
 
-bool wf_rules_are_of_person(const struct limit *limit)
-{
-    return limit->by.size == 0 &&
-           (limit->declared.count > 0 || !bytes_equal(limit->document, value_empty_map));
-}
-
 /* document empty: it says nothing of the type any more. */
 static enum pawl_error type_declare(struct decide *decide, const struct definition *definition,
                                     struct bytes type, struct bytes document)
@@ -55,7 +49,7 @@ static enum pawl_error type_declare(struct decide *decide, const struct definiti
     size_t count = 0;
     TRY(wf_queues_open(decide, step_type_name(definition->namespace_name, type, room), &queues));
     const struct limit_declared *before = queues.limit.declared.elements;
-    const bool is_overruled = wf_rules_are_of_person(&queues.limit);
+    const bool is_overruled = limit_is_overridden(&queues.limit);
     for (size_t i = 0; i < queues.limit.declared.count && count < LIMIT_DECLARED_MAX; i++)
         if (!bytes_equal(before[i].definition, definition->name))
             after[count++] = before[i];
@@ -110,7 +104,7 @@ enum pawl_error wf_limits_dissent(struct decide *decide, const struct definition
     TRY(wf_queues_open(decide, step_type_name(definition->namespace_name, type, room), &queues));
     const struct limit_declared *declared = queues.limit.declared.elements;
     *dissent_out = (struct definition_warning){0};
-    if (wf_rules_are_of_person(&queues.limit)) {
+    if (limit_is_overridden(&queues.limit)) {
         dissent_out->reason =
             REASON_WITH(decide->arena, LIMITS_OVERRIDDEN, named_text("type", type));
         return diag_fail(

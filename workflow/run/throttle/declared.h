@@ -16,8 +16,6 @@ MUST_USE enum pawl_error wf_rules_take(struct decide *decide, struct bytes docum
                                        struct queues *queues);
 /* The same of what was declared last, or of nothing. */
 MUST_USE enum pawl_error wf_rules_take_declared(struct decide *decide, struct queues *queues);
-/* A person has set those that hold. */
-bool wf_rules_are_of_person(const struct limit *limit);
 /* Returns the type of the limit on the definition's runs. */
 struct bytes wf_run_limit_name(struct decide *decide, const struct definition *definition);
 /* The definition is the newest release now. before: the version that was the newest; or empty. */

@@ -10,6 +10,7 @@
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/attributes.h"
+#include "workflow/run/slots/kept.h"
 #include "workflow/run/slots/slots.h"
 
 static const struct id128 none;
@@ -73,10 +74,24 @@ enum pawl_error wf_id_queue_append(struct decide *decide, struct run *run)
     return wf_id_queue_hold(decide, run);
 }
 
+enum pawl_error wf_id_queue_follow(struct decide *decide, struct run *run, struct id128 ahead)
+{
+    bool is_kept;
+    TRY(wf_kept_id_await(decide, run, &is_kept));
+    assert(is_kept);
+    run->row.ahead = ahead;
+    return wf_id_queue_hold(decide, run);
+}
+
 static enum pawl_error dequeue_later(struct decide *decide, struct id128 run)
 {
     static const struct timer_row timer = {.kind = TIMER_CONTINUE};
     return wf_timer_row_put(decide, decide->context->now_us, run, DEQUEUE_TIMER_NUMBER, &timer);
+}
+
+enum pawl_error wf_id_queue_wake(struct decide *decide, struct id128 run)
+{
+    return dequeue_later(decide, run);
 }
 
 static enum pawl_error id_pass_on(struct decide *decide, const struct run *run,
@@ -148,6 +163,12 @@ enum pawl_error wf_id_queue_begin(struct decide *decide, struct run *run)
 enum pawl_error wf_id_queue_release(struct decide *decide, struct run *run)
 {
     if (branch_place(&run->tokens->row) != BRANCH_QUEUED || run->row.is_held)
+        return PAWL_OK;
+
+    bool is_kept = false;
+    if (run_is_queued(&run->row) && !WF_MUTANT(REVOKED_FREES_ID))
+        TRY(wf_kept_id_await(decide, run, &is_kept));
+    if (is_kept)
         return PAWL_OK;
 
     /* The runs ahead of it were earlier, although they were open at its start. */

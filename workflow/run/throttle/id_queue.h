@@ -6,6 +6,7 @@
  * run waits for it, and no start can overtake. A timer that is due immediately dequeues that run.
  * 3. These functions rewrite the headers of other runs of the ID, so the decision must not have
  * loaded one of those and finish it afterwards.
+ * 4. A run that has got the ID stays queued while revoked steps keep that ID (slots/kept.h).
  */
 #ifndef PAWL_WORKFLOW_RUN_THROTTLE_ID_QUEUE_H
 #define PAWL_WORKFLOW_RUN_THROTTLE_ID_QUEUE_H
@@ -20,6 +21,11 @@ MUST_USE enum pawl_error wf_id_queue_check_room(struct decide *decide, struct by
 MUST_USE enum pawl_error wf_id_queue_append(struct decide *decide, struct run *run);
 /* Holds an entered run before its first task. A replay needs only this part of appending. */
 MUST_USE enum pawl_error wf_id_queue_hold(struct decide *decide, struct run *run);
+/* The same for a run that has the ID, which revoked steps of the finished run `ahead` keep. */
+MUST_USE enum pawl_error wf_id_queue_follow(struct decide *decide, struct run *run,
+                                            struct id128 ahead);
+/* Dequeues a run that has waited for such steps. */
+MUST_USE enum pawl_error wf_id_queue_wake(struct decide *decide, struct id128 run);
 /* Removes a closing run from its queue, and passes the ID on if the run has it. */
 MUST_USE enum pawl_error wf_id_queue_leave(struct decide *decide, struct run *run);
 /* Sets the timer that dequeues a resumed run, if the run has its ID. */

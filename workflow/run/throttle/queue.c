@@ -1,5 +1,6 @@
 #include "workflow/run/throttle/queue.h"
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
@@ -21,6 +22,10 @@ static enum pawl_error lane_find(struct decide *decide, struct bytes row_key,
 {
     const enum pawl_error error =
         changes_get_row(&decide->changes, TABLE_LANE, row_key, &schema_lane, lane);
+    const struct command_context *context = decide->context;
+    if (context->level >= LEVEL_KEPT_PLACES)
+        gate_follow_commits(&lane->gate, context->uncommitted_us, context->late_from_us,
+                            context->late_until_us);
     lane->has_row = error == PAWL_OK;
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }

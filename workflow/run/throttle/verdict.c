@@ -58,21 +58,25 @@ struct hearing {
     bool was_shut;
 };
 
-/* queued is given. */
-static enum pawl_error hearing_open(struct decide *decide, const struct run *run,
-                                    const struct step_row *step, struct hearing *hearing,
-                                    bool *is_limited_out)
+/* queues and queued are given. */
+static enum pawl_error hearing_begin(struct decide *decide, struct hearing *hearing)
 {
     const struct bytes key = hearing->queued.key;
     const struct gate_lane *lane = &hearing->lane;
-    TRY(wf_queues_of(decide, run, step, &hearing->queues, is_limited_out));
-    if (!*is_limited_out)
-        return PAWL_OK;
     hearing->rule = limit_rule_of(&hearing->queues.limit, key, &hearing->weight);
     TRY(wf_lane_get(decide, &hearing->queues, key, &hearing->lane));
     hearing->was_shut = wf_queues_room(decide, &hearing->queues).count == 0 ||
                         (lane->is_waiting && lane->place != LANE_TURN && key.size > 0);
     return PAWL_OK;
+}
+
+/* queued is given. */
+static enum pawl_error hearing_open(struct decide *decide, const struct run *run,
+                                    const struct step_row *step, struct hearing *hearing,
+                                    bool *is_limited_out)
+{
+    TRY(wf_queues_of(decide, run, step, &hearing->queues, is_limited_out));
+    return *is_limited_out ? hearing_begin(decide, hearing) : PAWL_OK;
 }
 
 /* True: its breaker has opened. */
@@ -133,7 +137,7 @@ static enum pawl_error hearing_close(struct decide *decide, struct hearing *hear
     const uint64_t now_us = decide->context->now_us;
     const struct queues *queues = &hearing->queues;
     const struct bytes key = hearing->queued.key;
-    if (hearing->queued.cost > 0)
+    if (hearing->queued.cost > 0 || key.size > 0)
         TRY(wf_lane_settle(decide, queues, key, &hearing->lane));
     TRY(wf_queues_put(decide, queues));
     if (queues->whole.gate.opened_us == now_us)
@@ -145,7 +149,8 @@ static enum pawl_error hearing_close(struct decide *decide, struct hearing *hear
                                                          : PAWL_OK;
 }
 
-enum pawl_error wf_verdict_end(struct decide *decide, const struct run *run, struct step_row *step)
+static enum pawl_error verdict_give(struct decide *decide, const struct run *run,
+                                    struct step_row *step, bool is_revoked)
 {
     struct hearing hearing;
     struct problem problem;
@@ -161,11 +166,46 @@ enum pawl_error wf_verdict_end(struct decide *decide, const struct run *run, str
     if (!is_limited)
         return PAWL_OK;
     const struct gate_call call = {.out_us = hearing.queued.out_us,
+                                   .goes_on = is_revoked,
                                    .verdict = (uint8_t)verdict_of(decide, step, &problem)};
     type_hear(decide, &hearing, call, &problem);
     key_hear(decide, &hearing, call, &problem);
     if (hearing.queued.cost > 0)
         turn_correct(&hearing, decide->context->now_us);
+    hearing.queues.whole.gate.revoked += is_revoked;
+    hearing.lane.gate.revoked += is_revoked && hearing.queued.key.size > 0;
+    return hearing_close(decide, &hearing);
+}
+
+enum pawl_error wf_verdict_end(struct decide *decide, const struct run *run, struct step_row *step)
+{
+    return verdict_give(decide, run, step, false);
+}
+
+enum pawl_error wf_verdict_revoke(struct decide *decide, const struct run *run,
+                                  struct step_row *step)
+{
+    return verdict_give(decide, run, step, !WF_MUTANT(REVOKED_LEAVES_GATE));
+}
+
+static void gate_release(struct gate *gate)
+{
+    gate->running -= gate->revoked > 0;
+    gate->revoked -= gate->revoked > 0;
+}
+
+enum pawl_error wf_verdict_release(struct decide *decide, struct bytes type, struct bytes key,
+                                   bool *was_limited_out)
+{
+    struct hearing hearing = {.queued = {.key = key}};
+    TRY(wf_queues_get(decide, type, &hearing.queues, was_limited_out));
+    if (!*was_limited_out)
+        return PAWL_OK;
+
+    TRY(hearing_begin(decide, &hearing));
+    *was_limited_out = hearing.queues.limit.whole.running > 0 || hearing.rule.running > 0;
+    gate_release(&hearing.queues.whole.gate);
+    gate_release(&hearing.lane.gate);
     return hearing_close(decide, &hearing);
 }
 

@@ -13,5 +13,11 @@ MUST_USE enum pawl_error wf_verdict_slow(struct decide *decide, struct run *run,
 /* The step is out no more, by what this decision is about. step->queued is empty afterwards. */
 MUST_USE enum pawl_error wf_verdict_end(struct decide *decide, const struct run *run,
                                         struct step_row *step);
+/* The same for a revoked step that its gates count as running until wf_verdict_release. */
+MUST_USE enum pawl_error wf_verdict_revoke(struct decide *decide, const struct run *run,
+                                           struct step_row *step);
+/* `type` is dispatch's name. `was_limited_out` tells whether a rule bounds such running steps. */
+MUST_USE enum pawl_error wf_verdict_release(struct decide *decide, struct bytes type,
+                                            struct bytes key, bool *was_limited_out);
 
 #endif

@@ -10,6 +10,7 @@ void lease_check_heard(const struct host *host, uint64_t sent_us)
 {
     struct ledger *ledger = &host->sim->ledger;
 
+    metered_heard(host->sim, host->index, sent_us);
     for (size_t i = 0; i < ledger->receipt_count; i++) {
         struct receipt *receipt = &ledger->receipts[i];
         if (id128_equal(receipt->session, host->session) && receipt->heard_us < sent_us)

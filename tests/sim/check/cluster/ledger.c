@@ -362,6 +362,7 @@ void ledger_handout(struct sim *sim, uint32_t host, struct id128 session,
     struct ledger *ledger = &sim->ledger;
     const struct msg_fence *fence = &handout->fence;
     run_limits_receive(sim, handout);
+    metered_receive(sim, host, handout);
     const struct receipt receipt = {.host = host,
                                     .session = session,
                                     .fence = *fence,
@@ -400,6 +401,7 @@ void ledger_begun(struct sim *sim, const struct msg_fence *fence)
             begun = &ledger->receipts[i];
     assert(begun != NULL);
     begun->is_begun = true;
+    metered_begin(sim, fence);
     for (size_t i = 0; i < ledger->receipt_count && begun->is_at_most_once; i++) {
         const struct receipt *other = &ledger->receipts[i];
         if (other != begun && other->is_begun && !other->is_void && other->step == begun->step &&

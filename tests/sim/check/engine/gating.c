@@ -5,6 +5,8 @@
 #include "workflow/gate/gate.h"
 #include "workflow/rows/state.h"
 #include "workflow/run/decision/sum.h"
+#include "workflow/run/slots/kept.h"
+#include "workflow/run/throttle/revoked.h"
 
 typedef unsigned long long ull;
 
@@ -92,15 +94,31 @@ static bool out_get(const struct page *page, enum moment moment, struct bytes ke
     return true;
 }
 
+/* A revoked step that keeps its place is out too, but is no probe any more. */
+static void revoked_find(struct page *page)
+{
+    struct row rows[OUT_MAX];
+    const struct bytes all = kept_key(page->arena, KEPT_BY_STEP, bytes_of(NULL, 0));
+    const size_t count = rows_get(page, TABLE_TURN, all, OUT_MAX, rows);
+    for (size_t i = 0; i < count; i++) {
+        struct revoked_row row;
+        if (codec_decode(&schema_revoked_row, rows[i].value, page->arena, &row, NULL) == PAWL_OK &&
+            row.gate_type.size > 0)
+            page->outs[page->out_count++] =
+                (struct out){.type = row.gate_type, .queued.key = row.gate_key};
+    }
+}
+
 static void outs_find(struct page *page)
 {
     struct row rows[OUT_MAX];
     const size_t count = rows_get(page, TABLE_HANDOUT, bytes_of(NULL, 0), OUT_MAX, rows);
-    page->outs = arena_array(page->arena, count, sizeof *page->outs);
+    page->outs = arena_array(page->arena, count + OUT_MAX, sizeof *page->outs);
     for (size_t i = 0; i < count; i++) {
         struct out *out = &page->outs[page->out_count];
         page->out_count += out_get(page, AFTER, rows[i].key, out) && out->is_gated;
     }
+    revoked_find(page);
 }
 
 /* ---- gates ---- */
@@ -139,19 +157,31 @@ static void count_check(const struct page *page, const struct out *out, const st
         FAIL(page, out, "is out by a gate that counts other steps or probes than there are");
 }
 
+/* Workers get a step when it is committed. By the true time of that, a rate allows its burst, the
+ * steps that wait for one commit together, and a clock that runs fast by a tenth. */
+static uint64_t committed_max(const struct gate_rule *rule, uint64_t passed_us)
+{
+    return 2 * rule->burst +
+           (passed_us + 2 * GATE_COMMIT_US) * 11 / 10 * rule->rate / rule->rate_us;
+}
+
 /* Since any step that left under the same limits. */
 static void rate_check(const struct page *page, const struct out *out, struct bytes gate,
                        const struct gate_rule *rule, uint64_t set_us)
 {
     struct gating *gating = &page->sim->gating;
-    const struct departure now = {wf_sum(0, gate), out->queued.out_us};
+    const struct departure now = {wf_sum(0, gate), out->queued.out_us, page->sim->events.now_us};
     uint64_t count = 0;
     gating->departures[gating->count++ % DEPARTURES_MAX] = now;
     for (size_t i = 1; i <= gating->count && i <= DEPARTURES_MAX; i++) {
         const struct departure *then = &gating->departures[(gating->count - i) % DEPARTURES_MAX];
-        if (then->gate == now.gate && then->at_us > set_us &&
-            ++count > rule->burst + (now.at_us - then->at_us) * rule->rate / rule->rate_us)
+        if (then->gate != now.gate || then->at_us <= set_us)
+            continue;
+        if (++count > rule->burst + (now.at_us - then->at_us) * rule->rate / rule->rate_us)
             FAIL(page, out, "leaves sooner than its rate allows");
+        if (page->sim->membership.now.level >= LEVEL_KEPT_PLACES &&
+            count > committed_max(rule, now.committed_us - then->committed_us))
+            FAIL(page, out, "reaches its worker in a burst that its rate does not allow");
     }
 }
 

@@ -19,6 +19,7 @@ struct gating {
     struct departure {
         uint64_t gate; /* a sum of its name */
         uint64_t at_us;
+        uint64_t committed_us; /* true time */
     } departures[DEPARTURES_MAX];
     size_t count;   /* ever */
     uint64_t index; /* of the entry that was read last */

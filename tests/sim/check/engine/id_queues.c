@@ -15,6 +15,35 @@ static bool has_run_ahead(const struct promises *promises, const struct story *s
     return false;
 }
 
+/* Returns true if a run of the ID has revoked a step, or has had a child that could. */
+static bool may_be_kept(const struct promises *promises, const struct story *story)
+{
+    for (size_t i = 0; i < promises->story_count; i++) {
+        const struct story *other = &promises->stories[i];
+        bool has_cause = other->end_count > 0;
+        for (size_t k = 0; k < other->step_count; k++)
+            has_cause |= !id128_is_none(other->steps[k].child);
+        if (has_cause && strcmp(other->workflow_id, story->workflow_id) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Returns true if the event is a step's assignment while the run waits to continue. */
+static bool suspension_follow(struct story *story, const struct journal_event *event)
+{
+    const bool is_control = event->kind == EV_CONTROLLED;
+    if (event->kind == EV_WORKFLOW_QUEUED && story->was_controlled)
+        story->is_suspended = true;
+    if (event->kind == EV_WORKFLOW_DEQUEUED || event->kind == EV_WORKFLOW_FAULTED ||
+        event->kind == EV_WORKFLOW_COMPLETED ||
+        (is_control && bytes_equal(event->type, BYTES_LITERAL("cancel"))))
+        story->is_suspended = false;
+
+    story->was_controlled |= is_control;
+    return story->is_suspended && event->kind == EV_STEP_HANDED_OUT;
+}
+
 static bool is_work(uint8_t kind)
 {
     return kind == EV_STEP_SCHEDULED || kind == EV_TASK_COMPLETED || kind == EV_WAIT_STARTED ||
@@ -43,9 +72,13 @@ void id_queues_event(struct sim *sim, uint64_t index, uint64_t clock_us, struct 
                  event_name(kind), story->workflow_id);
 
     /* The type is that of a limit. */
-    if (kind == EV_WORKFLOW_QUEUED && (event->type.size > 0 || event->due_us > clock_us))
-        story->is_queued = true;
-    else if (kind == EV_WORKFLOW_QUEUED && !has_run_ahead(&sim->promises, story))
+    const bool is_queued = kind == EV_WORKFLOW_QUEUED;
+    if (suspension_follow(story, event))
+        violation = "while it waits for a slot";
+    else if (is_queued && (event->type.size > 0 || event->due_us > clock_us))
+        story->is_queued = !story->is_suspended;
+    else if (is_queued && !has_run_ahead(&sim->promises, story) &&
+             !may_be_kept(&sim->promises, story))
         violation = "although its ID is free";
     if (kind == EV_WORKFLOW_DEQUEUED && has_run_ahead(&sim->promises, story))
         violation = "before the run ahead of it has finished";

@@ -58,6 +58,8 @@ struct story { /* of one run */
     bool is_ended, is_paused, is_cancelled;
     bool is_queued;              /* id_queues.h */
     uint64_t start_at_us;        /* likewise: as its client has asked */
+    bool was_controlled;         /* likewise: an operator has acted on it */
+    bool is_suspended;           /* likewise: it was retried or forked, and waits for a slot */
     bool has_failed;             /* it has ended so */
     bool is_forgotten;           /* its rows are going, or gone */
     uint64_t resumed_index;      /* of the entry that let it go on last */
