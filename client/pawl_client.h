@@ -332,6 +332,7 @@ struct pawl_follow {
     uint32_t wait_ms;    /* for an event; 0: the call does not wait */
     bool omits_progress; /* these two need the permission `read` */
     bool omits_error;
+    uint64_t includes_children; /* not 0: also the chunks and progress of awaited descendants */
 };
 /* Reads the next events of a workflow and its continuations. Answer: first (the run with which it
  * began); events[], each with event and id; finished, once the result has been read. */
@@ -539,8 +540,9 @@ enum pawl_error pawl_task_progress_json(struct pawl_task *task, const char *valu
                                         struct pawl_diag *diag);
 enum pawl_error pawl_task_log(struct pawl_task *task, const char *text, struct pawl_diag *diag);
 /* Streams a chunk of text or JSON to those who follow the workflow. Neither blocks; any thread may
- * call them until the task has ended. Invalid UTF-8 is replaced, so pass whole characters. After an
- * error the step can go on. PAWL_E_LIMIT: the chunk exceeds 64 KiB as JSON. */
+ * call them until the task has ended. A text can end inside a character, which the next one
+ * completes; other invalid UTF-8 is replaced. Beyond 64 KiB as JSON, a text is split, and readers
+ * get a gap for any other value. After an error the step can go on. */
 enum pawl_error pawl_task_stream(struct pawl_task *task, const char *text, size_t size,
                                  struct pawl_diag *diag);
 enum pawl_error pawl_task_stream_json(struct pawl_task *task, const char *value,

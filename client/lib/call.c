@@ -266,6 +266,7 @@ enum pawl_error pawl_follow(struct pawl *pawl, const struct pawl_follow *given,
     TRY(target_read(pawl, REQUEST_FOLLOW, &named, &target, &message, diag));
     message.omissions = (uint8_t)((follow.omits_progress ? FOLLOW_OMIT_PROGRESS : 0) |
                                   (follow.omits_error ? FOLLOW_OMIT_ERROR : 0));
+    message.includes_children = follow.includes_children != 0;
 
     const struct question question = {.kind = REQUEST_FOLLOW, .message = &message};
     return await_ask(pawl, question, follow.wait_ms, answer_out, diag);

@@ -199,37 +199,103 @@ enum pawl_error pawl_task_log(struct pawl_task *task, const char *text, struct p
     return error;
 }
 
+/* ---- chunks; the functions that add them need the worker's mutex ---- */
+
+/* Even with six bytes of JSON for each of these, a text fits into a chunk. */
+enum { PIECE_BYTES = 8192 };
+
 static enum pawl_error chunk_add(struct pawl_task *task, const struct buffer *chunk,
                                  struct pawl_diag *diag)
 {
-    struct pawl_worker *worker = task->worker;
     if (chunk->is_failed)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the chunk");
     TRY(chunk_check(buffer_bytes(chunk), diag));
-    TRY(wire_fork_check(diag));
+    return stream_append(task, buffer_bytes(chunk), diag);
+}
 
-    pthread_mutex_lock(&worker->mutex);
-    const enum pawl_error error = stream_append(task, buffer_bytes(chunk), diag);
-    schedule(worker);
-    pthread_mutex_unlock(&worker->mutex);
+/* Splits a text that is too large. */
+static enum pawl_error text_add(struct pawl_task *task, struct bytes text, struct pawl_diag *diag)
+{
+    struct buffer chunk = {0};
+    pack_string(&chunk, text);
+    const bool fits = chunk.is_failed || chunk_check(buffer_bytes(&chunk), NULL) != PAWL_E_LIMIT;
+
+    enum pawl_error error = fits ? chunk_add(task, &chunk, diag) : PAWL_OK;
+    for (size_t at = 0; !fits && at < text.size && error == PAWL_OK;) {
+        const struct bytes piece = utf8_cut(bytes_of(text.data + at, text.size - at), PIECE_BYTES);
+        buffer_reset(&chunk);
+        pack_string(&chunk, piece);
+        error = chunk_add(task, &chunk, diag);
+        at += piece.size;
+    }
+    buffer_done(&chunk);
+    return error;
+}
+
+/* Returns how many bytes at the end of a text begin a character without completing it. */
+static size_t cut_bytes_of(struct bytes text)
+{
+    for (size_t count = 1; count <= 3 && count <= text.size; count++) {
+        const uint8_t byte = text.data[text.size - count];
+        const size_t needed = byte > 0xf4 ? 0 : byte >= 0xf0 ? 4 : byte >= 0xe0 ? 3 : 2;
+        if ((byte & 0xc0) != 0x80)
+            return byte >= 0xc2 && count < needed ? count : 0;
+    }
+    return 0;
+}
+
+static enum pawl_error text_continue(struct pawl_task *task, struct bytes text,
+                                     struct pawl_diag *diag)
+{
+    struct buffer joined = {0}, repaired = {0};
+    buffer_append(&joined, task->cut, task->cut_bytes);
+    buffer_append(&joined, text.data, text.size);
+
+    task->cut_bytes = (uint8_t)cut_bytes_of(buffer_bytes(&joined));
+    const size_t size = joined.size - task->cut_bytes;
+    if (task->cut_bytes > 0)
+        memcpy(task->cut, joined.data + size, task->cut_bytes);
+    if (size > 0)
+        utf8_repair(bytes_of(joined.data, size), &repaired);
+
+    enum pawl_error error = PAWL_OK;
+    if (joined.is_failed || repaired.is_failed)
+        error = diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the chunk");
+    else if (size > 0 || task->cut_bytes == 0)
+        error = text_add(task, buffer_bytes(&repaired), diag);
+    buffer_done(&joined);
+    buffer_done(&repaired);
     return error;
 }
 
 enum pawl_error pawl_task_stream(struct pawl_task *task, const char *text, size_t size,
                                  struct pawl_diag *diag)
 {
-    struct buffer repaired = {0}, chunk = {0};
-    if (size > CHUNK_BYTES_MAX)
-        return diag_fail(diag, PAWL_E_LIMIT, "the chunk has %zu bytes; the limit is %d; split it",
-                         size, CHUNK_BYTES_MAX);
+    TRY(wire_fork_check(diag));
 
-    if (size > 0)
-        utf8_repair(bytes_of(text, size), &repaired);
-    pack_string(&chunk, buffer_bytes(&repaired));
-    chunk.is_failed |= repaired.is_failed;
-    const enum pawl_error error = chunk_add(task, &chunk, diag);
-    buffer_done(&repaired);
-    buffer_done(&chunk);
+    pthread_mutex_lock(&task->worker->mutex);
+    const enum pawl_error error = text_continue(task, bytes_of(text, size), diag);
+    schedule(task->worker);
+    pthread_mutex_unlock(&task->worker->mutex);
+    return error;
+}
+
+static enum pawl_error value_stream(struct pawl_task *task, struct bytes value,
+                                    struct pawl_diag *diag)
+{
+    struct bytes text;
+    if (value_string(value, &text))
+        return pawl_task_stream(task, (const char *)text.data, text.size, diag);
+
+    enum pawl_error error = chunk_check(value, diag);
+    if (error != PAWL_E_LIMIT)
+        TRY(error);
+    TRY(wire_fork_check(diag));
+
+    pthread_mutex_lock(&task->worker->mutex);
+    error = stream_append(task, error == PAWL_OK ? value : chunk_omitted, diag);
+    schedule(task->worker);
+    pthread_mutex_unlock(&task->worker->mutex);
     return error;
 }
 
@@ -239,8 +305,8 @@ enum pawl_error pawl_task_stream_json(struct pawl_task *task, const char *value,
     struct buffer chunk = {0};
     enum pawl_error error =
         json_read(bytes_string(value != NULL ? value : "null"), NULL, &chunk, diag);
-    if (error == PAWL_OK)
-        error = chunk_add(task, &chunk, diag);
+    if (error == PAWL_OK || error == PAWL_E_LIMIT)
+        error = value_stream(task, error == PAWL_OK ? buffer_bytes(&chunk) : chunk_omitted, diag);
     buffer_done(&chunk);
     return error;
 }

@@ -42,6 +42,7 @@ struct pawl_task {
     _Atomic uint64_t save_count;
     struct task_progress *progress; /* one allocation, under the worker's mutex; NULL: none */
     struct task_stream *stream;     /* under the worker's mutex; NULL: none */
+    uint8_t cut[3], cut_bytes;      /* likewise: the character in which its last text has ended */
     struct task_values *values;     /* NULL until the handler needs them */
     char texts[];                   /* the strings, each with its NUL, then the input */
 };

@@ -296,6 +296,8 @@ static const struct field target_fields[] = {
     FIELD(struct msg_target, omissions, 10, FIELD_U8, .meaning = "follow: what to leave out"),
     FIELD(struct msg_target, started_run, 11, FIELD_ID,
           .meaning = "with a workflow ID: this run, or its newest continuation or fork"),
+    FIELD(struct msg_target, includes_children, 12, FIELD_BOOL,
+          .meaning = "follow: also the streams of its descendants"),
 };
 SCHEMA_LOOPS(target)
 const struct schema schema_target = SCHEMA_LOOPED("target", struct msg_target, target);

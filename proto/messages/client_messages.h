@@ -316,6 +316,7 @@ struct msg_target {
     uint64_t asked_us;                   /* state: when the leader got the request; 0: now */
     uint8_t omissions;                   /* follow: of enum follow_omission */
     struct id128 started_run; /* with `workflow_id`: the newest run in the lineage of this one */
+    bool includes_children;   /* follow: also the streams of its descendants */
 };
 
 /* What a person, or a program for one, asks of a run. */

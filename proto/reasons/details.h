@@ -27,6 +27,7 @@
 /* task-completed: the built-in call */
 #define DETAIL_ATTRIBUTES "pawl.attributes"
 #define DETAIL_PEOPLE     "pawl.people"
+#define DETAIL_SETTLE     "pawl.settle"
 
 /* task-faulted */
 #define DETAIL_EXIT "exit"

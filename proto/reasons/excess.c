@@ -60,20 +60,45 @@ static const char *subject_of(struct bytes command)
     return label_of(command, "name").size > 0 ? "the input of " : "the function's turn";
 }
 
-static void turn_excess_describe(struct bytes turn, struct pawl_diag *description_out)
+static void turn_excess_describe(struct bytes turn, struct bytes command, const char *ending,
+                                 struct pawl_diag *description_out)
 {
-    const struct bytes command = culprit_find(turn);
     const struct bytes source = label_of(command, "source"), name = label_of(command, "name");
     struct pawl_diag cause;
     const bool has_other_excess =
         turn.size <= VALUE_BYTES_MAX && value_check(turn, NULL, &cause) != PAWL_OK;
 
     (void)diag_fail(description_out, PAWL_E_LIMIT,
-                    "%.*s%s%s%.*s has %zu bytes, and %s; pass large data by reference, and retry",
+                    "%.*s%s%s%.*s has %zu bytes, and %s; pass large data by reference%s",
                     (int)source.size, (const char *)source.data, source.size > 0 ? ": " : "",
                     subject_of(command), (int)name.size, (const char *)name.data,
                     command.size > 0 ? command.size : turn.size,
-                    has_other_excess ? cause.text : "the limit is 1 MiB");
+                    has_other_excess ? cause.text : "the limit is 1 MiB", ending);
+}
+
+static struct bytes valid_text(const struct pawl_diag *description)
+{
+    const struct bytes text = bytes_string(description->text);
+    return bytes_of(text.data, utf8_valid_size(text));
+}
+
+void undeliverable_return_pack(struct bytes cause, struct buffer *out)
+{
+    pack_map(out, 2);
+    pack_pair_string(out, "command", BYTES_LITERAL("return"));
+    pack_pair_string(out, "undeliverable", cause);
+}
+
+/* `command` lies inside the turn. No container states its size in bytes, so none changes. */
+static void return_replace(struct bytes turn, struct bytes command, struct buffer *out)
+{
+    const size_t begin = (size_t)(command.data - turn.data), end = begin + command.size;
+    struct pawl_diag description;
+    turn_excess_describe(turn, command, "", &description);
+
+    buffer_append(out, turn.data, begin);
+    undeliverable_return_pack(valid_text(&description), out);
+    buffer_append(out, turn.data + end, turn.size - end);
 }
 
 struct bytes turn_admit(struct bytes turn, struct arena *arena)
@@ -82,11 +107,17 @@ struct bytes turn_admit(struct bytes turn, struct arena *arena)
     if (error != PAWL_E_LIMIT)
         return error == PAWL_OK ? turn : value_null;
 
-    struct pawl_diag description;
+    const struct bytes command = culprit_find(turn);
     struct buffer packed = {0};
-    turn_excess_describe(turn, &description);
-    const struct bytes text = bytes_string(description.text);
-    pack_string(&packed, bytes_of(text.data, utf8_valid_size(text)));
+    if (bytes_equal(label_of(command, "command"), BYTES_LITERAL("return")))
+        return_replace(turn, command, &packed);
+
+    if (packed.size == 0 || value_check(buffer_bytes(&packed), NULL, NULL) != PAWL_OK) {
+        struct pawl_diag description;
+        turn_excess_describe(turn, command, ", and retry", &description);
+        buffer_reset(&packed);
+        pack_string(&packed, valid_text(&description));
+    }
 
     const struct bytes replacement = arena_take(arena, &packed);
     return replacement.data != NULL ? replacement : value_null;

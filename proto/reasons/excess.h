@@ -7,7 +7,10 @@
 
 /* Describes an output that value_check rejects. */
 void output_excess_describe(struct bytes output, struct pawl_diag *description_out);
-/* Returns the turn of a function if it is a valid value. Otherwise returns a replacement that the
+/* Appends the command `return` of a function whose output cannot be stored. */
+void undeliverable_return_pack(struct bytes cause, struct buffer *out);
+/* Returns the turn of a function if it is a valid value. If only the function's output is too
+ * large, returns the turn with an undeliverable one. Otherwise returns a replacement that the
  * engine rejects, so that the other reports of a request still count: a string that names the
  * command that is too large, with its source line, or else null. */
 struct bytes turn_admit(struct bytes turn, struct arena *arena);

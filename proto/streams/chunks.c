@@ -7,6 +7,8 @@
 #include "proto/text/json.h"
 #include "proto/value/value.h"
 
+const struct bytes chunk_omitted = BYTES_INITIAL("\x81\xacpawl.omitted\xc3");
+
 enum pawl_error chunk_check(struct bytes value, struct pawl_diag *diag)
 {
     enum { JSON_GROWTH_MAX = 8 }; /* a control character takes six bytes */

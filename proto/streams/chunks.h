@@ -43,4 +43,7 @@ void chunks_receive(struct chunks *chunks, uint64_t oldest, uint64_t first, stru
 const struct chunk *chunks_find(const struct chunks *chunks, uint64_t number);
 size_t chunks_memory_bytes(const struct chunks *chunks);
 
+/* {"pawl.omitted": true}, which a worker sends for too large a value. Readers get a gap. */
+extern const struct bytes chunk_omitted;
+
 #endif

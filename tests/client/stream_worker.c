@@ -35,15 +35,20 @@ static int64_t now_us(void)
 /* Streams what users get wrong, and completes with the errors. */
 static enum pawl_task_state mumble(struct pawl_task *task, void *user)
 {
-    static char large[70000];
+    static char large[70005];
     struct pawl_builder *output = pawl_task_output(task);
     (void)user;
-    pawl_put_string(output, "large",
-                    pawl_error_name(pawl_task_stream(task, large, sizeof large, NULL)));
-    pawl_put_string(output, "escaped", pawl_error_name(pawl_task_stream(task, large, 20000, NULL)));
+    if (pawl_task_stream(task, large, 20000, NULL) != PAWL_OK) /* six bytes of JSON for each */
+        abort();
+
+    snprintf(large, sizeof large, "[\"%*s\"]", 70000, "");
+    pawl_put_string(output, "large", pawl_error_name(pawl_task_stream_json(task, large, NULL)));
     pawl_put_string(output, "json", pawl_error_name(pawl_task_stream_json(task, "{", NULL)));
 
-    if (pawl_task_stream(task, "a\n\ndata: \xff\r\0\033", 13, NULL) != PAWL_OK ||
+    if (pawl_task_stream(task, "\xf0", 1, NULL) != PAWL_OK ||
+        pawl_task_stream(task, "\x9f\x8e", 2, NULL) != PAWL_OK ||
+        pawl_task_stream(task, "\x89", 1, NULL) != PAWL_OK ||
+        pawl_task_stream(task, "a\n\ndata: \xff\r\0\033", 13, NULL) != PAWL_OK ||
         pawl_task_stream(task, NULL, 0, NULL) != PAWL_OK ||
         pawl_task_stream_json(task, "{\"n\": [1.5, null]}", NULL) != PAWL_OK ||
         pawl_task_complete(task, NULL) != PAWL_OK)

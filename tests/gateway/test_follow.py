@@ -18,6 +18,8 @@ TASKS = {
                           'catch': {'retry': {'limit': {'attempt': {'count': 1}}}}}}],
     'both': [{'both': {'fork': {'branches': [{'left': {'call': 'remote'}},
                                              {'right': {'call': 'remote'}}]}}}],
+    'middle': [{'child': {'run': {'workflow': {'namespace': 'shop', 'name': 'remote',
+                                               'version': '1.0.0'}}}}],
     'chat': [{'function': {'call': 'pawl.code'}}],
 }
 START = {'input': 'start'}
@@ -280,9 +282,11 @@ def test_libpawl_sends_the_last_chunk_before_the_report_and_text_stays_text(test
     start_worker(test)
 
     events = read_until(stream, 'result')
-    assert brief(events)[1:-1] == [('chunk', 'a\n\ndata: \ufffd\r\0\033'), ('chunk', ''),
+    assert brief(events)[1:-1] == [*(('chunk', '\0' * size) for size in (8192, 8192, 3616)),
+                                   ('gap', 1), ('chunk', '🎉'),
+                                   ('chunk', 'a\n\ndata: \ufffd\r\0\033'), ('chunk', ''),
                                    ('chunk', {'n': [1.5, None]}), ('attempt-end', True)]
-    assert events[-1]['data']['output'] == {'large': 'LIMIT', 'escaped': 'LIMIT', 'json': 'INVALID'}
+    assert events[-1]['data']['output'] == {'large': 'OK', 'json': 'INVALID'}
     assert command.wait() == 0
     assert 'a\n\ndata: \ufffd???\n{"n":[1.5,null]}\n' in command.log()
 
@@ -399,6 +403,67 @@ def test_a_named_child_is_followed_only_under_its_own_ids(test):
         assert shop.issue(name, run=run).status == 201
 
 
+def test_only_a_reader_that_asks_gets_the_chunks_of_awaited_descendants(test):
+    shop = Shop(test)
+    observer = token_of(test, 'observer', 'observe', 'shop')
+    shop.start('chat')
+    shop.turn(START, {'command': 'child', 'id': 1, 'workflow': 'remote', 'detach': True,
+                      'workflowId': 'detached'},
+              {'command': 'child', 'id': 2, 'workflow': 'middle'})
+    steps = {step['workflowId']: step for step in (shop.take() for _ in range(3))}
+    shop.stream(steps.pop('detached'), 0, 'independent')
+    turn_step = steps.pop('w')
+    [grandchild] = steps.values()
+    shop.report(turn_step, turn={'number': 2, 'previous': turn_step['input']['fence'],
+                                 'events': [{'input': 'result', 'id': 1}]})
+
+    def reader(path, **named):
+        stream = EventStream(shop.gateway, path, **named)
+        test.defer(stream.close)
+        assert stream.next()['event'] == 'status'
+        return stream
+
+    path, plain = f'{SHOP}/workflows/w/follow', shop.issue().json['path']
+    family = [reader(f'{path}?children=true'),
+              reader(shop.issue(children=True).json['path'], token=None)]
+    others = [reader(path), reader(f'{plain}&children=true', token=None),
+              reader(f'{path}?children=true', token=observer)]
+    command = test.spawn('follow', test.words('wf', 'follow', 'w', '--children', namespace='shop'))
+    shop.stream(grandchild, 0, 'Hello')
+    wait_until('the command to print the chunk', lambda: 'Hello' in command.log())
+    for stream in family:
+        attempt, chunk = read_until(stream, 'chunk')[-2:]
+        assert (attempt['data']['workflowId'], chunk['data']['data']) == (
+            grandchild['workflowId'], 'Hello')
+
+    shop.stream(grandchild, 1, '!', last=True)
+    shop.report(grandchild)
+    shop.turn({'input': 'result', 'id': 2}, {'command': 'return'})
+    for stream in family:
+        assert brief(read_until(stream, 'result')) == [
+            ('chunk', '!'), ('attempt-end', True), ('result', 'completed')]
+    for stream in others:
+        assert brief(read_until(stream, 'result')) == [('result', 'completed')]
+
+
+def test_a_page_of_any_origin_follows_by_a_token_and_by_nothing_else(test):
+    shop = Shop(test)
+    shop.start('remote')
+    test.pawl_ok('wf', 'terminate', 'w', namespace='shop')
+    path, token = (shop.issue().json[key] for key in ('path', 'token'))
+
+    def allowed(method, path, **named):
+        headers = {'Origin': 'https://app.example', 'Access-Control-Request-Method': 'GET'}
+        pending = shop.gateway.send(method, path, headers=headers, **named)
+        response = pending.connection.getresponse()
+        return response.status, response.headers.get('Access-Control-Allow-Origin')
+
+    assert allowed('GET', path, token=None) == (200, '*')
+    assert allowed('OPTIONS', path, token=None) == (204, '*')
+    assert allowed('GET', f'{SHOP}/workflows/w/follow') == (200, None)
+    assert allowed('OPTIONS', f'{SHOP}/workflows/follow?token={token}', token=None) == (405, None)
+
+
 def test_a_token_allows_nothing_else_and_ends(test):
     shop = Shop(test, '--cors-origins', 'https://app.example', '--access-log', 'all')
     gateway, service = shop.gateway, token_of(test, 'service', 'read', 'shop')
@@ -414,9 +479,9 @@ def test_a_token_allows_nothing_else_and_ends(test):
         assert gateway.get(refused, token=None).status in (401, 404), refused
     assert gateway.get(f'{SHOP}/workflows/{name}', token=token).status == 401
     assert Gateway(test).start().get(path, token=None).status == 401, 'another cookie key'
-    for origin, allowed in (('https://app.example',) * 2, ('https://evil.example', None)):
+    for origin in ('https://app.example', 'https://unlisted.example'):
         pending = gateway.send('GET', path, token=None, headers={'Origin': origin})
-        assert pending.connection.getresponse().headers['Access-Control-Allow-Origin'] == allowed
+        assert pending.connection.getresponse().headers['Access-Control-Allow-Origin'] == '*'
         pending.hang_up()
     gateway.wait_parked(0)
 

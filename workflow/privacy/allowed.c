@@ -262,7 +262,7 @@ static const struct allowed *event_further(struct bytes event)
     static const char keywords[] = DETAIL_COMPENSATION
         "," DETAIL_EXIT "," DETAIL_OUTCOME_UNKNOWN "," DETAIL_UNKNOWN_OUTCOMES
         "," DETAIL_REPORT_STALE "," DETAIL_REPORT_STOPPED "," DETAIL_REPORT_UNSTARTED
-        "," DETAIL_TIMER_STEP_ATTEMPT "," DETAIL_ATTRIBUTES;
+        "," DETAIL_TIMER_STEP_ATTEMPT "," DETAIL_ATTRIBUTES "," DETAIL_SETTLE;
     static const char plain_events[] =
         "timer-fired,drain-started,compensation-completed,human-task-opened,"
         "definition-deployed,clock-jumped,event-received,event-taken,event-dropped";

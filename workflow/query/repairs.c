@@ -142,6 +142,8 @@ static enum pawl_error step_plan(struct repair_plan *plan, bool can_retry)
 
     bool takes_result;
     if (rule->effect == EFFECT_DONE) {
+        if (can_retry && !needs_consent && wf_step_is_harmless(step))
+            retry_add(plan, "always");
         TRY(result_probe(plan, &takes_result));
         if (!takes_result)
             return PAWL_OK;

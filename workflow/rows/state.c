@@ -580,6 +580,7 @@ static const struct field unknown_step_fields[] = {
     FIELD(struct unknown_step, is_undeclared, 22, FIELD_BOOL),
     FIELD(struct unknown_step, sole_effect, 23, FIELD_U8),
     FENCE(struct unknown_step, sole_attempt, 24),
+    FIELD(struct unknown_step, settled_effect, 13, FIELD_U8),
 };
 static const struct schema schema_unknown_step =
     SCHEMA("unknown-step", struct unknown_step, unknown_step_fields);

@@ -422,6 +422,9 @@ struct unknown_step {
     bool is_undeclared; /* a write that its author could declare harmless */
     struct msg_fence sole_attempt; /* the only one in doubt; index 0: there may be others */
     uint8_t sole_effect; /* enum step_effect: what that attempt reported before any compensation */
+
+    /* From cluster version 17 on: */
+    uint8_t settled_effect; /* enum step_effect: as its function has settled it; never `done` */
 };
 
 /* In TABLE_ATTEMPT, under the run and the number 0, while `unknown_count` is above zero. */

@@ -10,6 +10,7 @@ export const DETAIL = {
   REPORT_UNSTARTED: 'unstarted',
   ATTRIBUTES: 'pawl.attributes',
   PEOPLE: 'pawl.people',
+  SETTLE: 'pawl.settle',
   EXIT: 'exit',
   TIMER_WAIT: 'wait',
   TIMER_RETRY: 'retry',

@@ -132,6 +132,8 @@ static struct followed_attempt *attempt_tell(struct page *page, const struct str
         return NULL;
 
     pack_pair_string(page->out, "type", stream->attempt.type);
+    if (!id128_equal(stream->attempt.first, cursor->first))
+        pack_pair_string(page->out, "workflowId", stream->attempt.workflow_id);
     pack_pair_id(page->out, "run", stream->attempt.run);
     pack_pair_unsigned(page->out, "step", stream->attempt.step);
     pack_pair_unsigned(page->out, "attempt", stream->attempt.attempt);
@@ -157,10 +159,20 @@ static void chunks_tell(struct page *page, const struct stream *stream,
         event_end(page);
     }
 
-    for (const struct chunk *chunk = chunks_find(&stream->chunks, followed->next);
-         chunk != NULL && stream_event_begin(page, "chunk", stream); chunk = chunk->link.next) {
-        pack_pair_unsigned(page->out, "index", followed->next++);
-        pack_optional_value(page->out, "data", bytes_of(chunk->value, chunk->size));
+    for (const struct chunk *chunk = chunks_find(&stream->chunks, followed->next); chunk != NULL;
+         chunk = chunk->link.next) {
+        const struct bytes data = bytes_of(chunk->value, chunk->size);
+        const bool is_omitted = bytes_equal(data, chunk_omitted);
+        if (!stream_event_begin(page, is_omitted ? "gap" : "chunk", stream))
+            return;
+
+        if (is_omitted) {
+            pack_pair_unsigned(page->out, "missed", 1);
+        } else {
+            pack_pair_unsigned(page->out, "index", followed->next);
+            pack_optional_value(page->out, "data", data);
+        }
+        followed->next++;
         event_end(page);
     }
 }
@@ -172,23 +184,24 @@ static bool has_new_progress(const struct page *page, const struct stream *strea
 
 /* ---- the attempts of the workflow ---- */
 
-static const struct stream *stream_after(const struct page *page, const struct stream *stream)
+static const struct stream_member *member_after(const struct page *page,
+                                                const struct stream_member *at)
 {
-    if (stream->set_link.next != NULL || stream->end_order == 0)
-        return stream->set_link.next;
+    if (at->link.next != NULL || at->stream->end_order == 0)
+        return at->link.next;
     return page->source->set->running.first;
 }
 
 /* Returns the first attempt whose end the reader has not passed. The running ones follow them. */
-static const struct stream *stream_first(const struct page *page)
+static const struct stream_member *member_first(const struct page *page)
 {
     const struct stream_set *set = page->source->set;
     if (set == NULL)
         return NULL;
 
-    const struct stream *first = set->running.first;
-    for (const struct stream *at = set->ended.last;
-         at != NULL && at->end_order > page->cursor->end_order; at = at->set_link.previous)
+    const struct stream_member *first = set->running.first;
+    for (const struct stream_member *at = set->ended.last;
+         at != NULL && at->stream->end_order > page->cursor->end_order; at = at->link.previous)
         first = at;
     return first;
 }
@@ -202,12 +215,23 @@ static bool is_assigned(const struct page *page, struct attempt_key key)
     return false;
 }
 
+static bool is_closed(struct bytes outcome)
+{
+    return member(outcome, "output").size > 0 || member(outcome, "fault").size > 0;
+}
+
+/* Reading the assignments of all descendants for each page would be too expensive. So the attempt
+ * of a child counts as lost only once its worker has had the time to send it again. */
 static bool is_lost(const struct page *page, struct attempt_key key)
 {
-    if (is_assigned(page, key))
+    const struct page_source *source = page->source;
+    if (is_assigned(page, key) ||
+        (source->may_lack_children && !is_closed(member(source->live, "outcome"))))
         return false;
-    for (const struct stream *at = stream_first(page); at != NULL; at = stream_after(page, at))
-        if (attempt_key_equal(at->key, key))
+
+    for (const struct stream_member *at = member_first(page); at != NULL;
+         at = member_after(page, at))
+        if (attempt_key_equal(at->stream->key, key))
             return false;
     return true;
 }
@@ -232,14 +256,16 @@ static void progress_tell(struct page *page)
 {
     const struct stream *changed[FOLLOWED_ATTEMPTS_MAX + 1];
     size_t count = 0;
-    for (const struct stream *at = stream_first(page); at != NULL; at = stream_after(page, at)) {
-        if (!has_new_progress(page, at) || followed_find(page, at->key) == NULL)
+    for (const struct stream_member *at = member_first(page); at != NULL;
+         at = member_after(page, at)) {
+        const struct stream *stream = at->stream;
+        if (!has_new_progress(page, stream) || followed_find(page, stream->key) == NULL)
             continue;
         assert(count < page->cursor->attempt_count);
         size_t place = count++;
-        for (; place > 0 && changed[place - 1]->progress_tick > at->progress_tick; place--)
+        for (; place > 0 && changed[place - 1]->progress_tick > stream->progress_tick; place--)
             changed[place] = changed[place - 1];
-        changed[place] = at;
+        changed[place] = stream;
     }
 
     for (size_t i = 0; i < count && stream_event_begin(page, "progress", changed[i]); i++) {
@@ -271,31 +297,29 @@ static void end_tell(struct page *page, const struct stream *stream,
 static void ended_tell(struct page *page)
 {
     lost_tell(page);
-    for (const struct stream *at = stream_first(page);
-         at != NULL && has_ended(page, at) && page->out->size < page->size_max;
-         at = stream_after(page, at)) {
-        struct followed_attempt *followed = attempt_tell(page, at);
+    for (const struct stream_member *at = member_first(page);
+         at != NULL && has_ended(page, at->stream) && page->out->size < page->size_max;
+         at = member_after(page, at)) {
+        struct followed_attempt *followed = attempt_tell(page, at->stream);
         if (followed != NULL)
-            end_tell(page, at, followed);
+            end_tell(page, at->stream, followed);
     }
 }
 
 static void running_tell(struct page *page)
 {
-    for (const struct stream *at = stream_first(page); at != NULL; at = stream_after(page, at)) {
-        struct followed_attempt *followed = has_ended(page, at) ? NULL : attempt_tell(page, at);
+    for (const struct stream_member *at = member_first(page); at != NULL;
+         at = member_after(page, at)) {
+        const struct stream *stream = at->stream;
+        struct followed_attempt *followed =
+            has_ended(page, stream) ? NULL : attempt_tell(page, stream);
         if (followed != NULL)
-            chunks_tell(page, at, followed);
+            chunks_tell(page, stream, followed);
     }
     progress_tell(page);
 }
 
 /* ---- the workflow ---- */
-
-static bool is_closed(struct bytes outcome)
-{
-    return member(outcome, "output").size > 0 || member(outcome, "fault").size > 0;
-}
 
 static void status_pack(struct page *page, struct bytes outcome)
 {

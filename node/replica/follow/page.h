@@ -11,6 +11,7 @@ struct page_source {
     uint64_t index;               /* ... as of this committed entry */
     uint64_t term;                /* of the leader */
     const struct stream_set *set; /* of that workflow; NULL: it has none */
+    bool may_lack_children;       /* their workers have yet to find this leader */
     uint8_t omissions;            /* enum follow_omission */
     bool hides_payloads;
 };

@@ -9,7 +9,7 @@
 #include "node/replica/sessions/progress.h"
 #include "node/replica/sessions/remote.h"
 
-enum { LINGER_US = 30 * 1000 * 1000 };
+enum { LINGER_US = 30 * 1000 * 1000, RESEND_US = 30 * 1000 * 1000 };
 
 #define CHUNK_NUMBER_MAX ((uint64_t)1 << 48)
 
@@ -29,33 +29,67 @@ static struct id128 map_key(uint64_t index, uint32_t ordinal)
 
 /* ---- one stream ---- */
 
+static size_t texts_bytes(const struct live_attempt *attempt)
+{
+    return attempt->name.size + attempt->type.size + attempt->workflow_id.size;
+}
+
 static size_t stream_bytes(const struct stream *stream)
 {
-    return sizeof *stream + sizeof *stream->set + stream->attempt.name.size +
-           stream->attempt.type.size + stream->progress.capacity +
+    return sizeof *stream +
+           stream->member_count * (sizeof(struct stream_member) + sizeof(struct stream_set)) +
+           texts_bytes(&stream->attempt) + stream->progress.capacity +
            chunks_memory_bytes(&stream->chunks);
 }
 
-static void set_free_if_empty(struct streams *streams, struct id128 first)
+static struct stream_set *set_get(struct streams *streams, struct id128 key)
 {
-    struct stream_set *set = id_map_get(&streams->by_workflow, first);
-    if (set == NULL || set->running.first != NULL || set->ended.first != NULL)
-        return;
-    id_map_remove(&streams->by_workflow, first);
-    free(set);
+    struct stream_set *set = id_map_get(&streams->by_workflow, key);
+    if (set != NULL)
+        return set;
+
+    set = calloc(1, sizeof *set);
+    if (set == NULL || !id_map_put(&streams->by_workflow, key, set)) {
+        free(set);
+        return NULL;
+    }
+    set->key = key;
+    return set;
 }
 
-static void stream_delete(struct streams *streams, struct stream *stream)
+/* Returns false without memory. */
+static bool member_add(struct streams *streams, struct stream *stream, struct live_ancestor owner,
+                       enum audience audience)
 {
-    if (stream->end_order == 0) {
-        LIST_REMOVE(&streams->running, stream, link);
-        LIST_REMOVE(&stream->set->running, stream, set_link);
-    } else {
-        LIST_REMOVE(&streams->ended, stream, link);
-        LIST_REMOVE(&stream->set->ended, stream, set_link);
+    struct stream_set *set = set_get(streams, audience_key(owner.first, audience));
+    if (set == NULL)
+        return false;
+
+    struct stream_member *member = &stream->members[stream->member_count++];
+    *member = (struct stream_member){
+        .stream = stream, .set = set, .run = owner.run, .audience = audience};
+    LIST_APPEND(&set->running, member, link);
+    return true;
+}
+
+static void member_remove(struct streams *streams, struct stream_member *member)
+{
+    struct stream_set *set = member->set;
+    if (member->stream->end_order == 0)
+        LIST_REMOVE(&set->running, member, link);
+    else
+        LIST_REMOVE(&set->ended, member, link);
+
+    if (set->running.first == NULL && set->ended.first == NULL) {
+        id_map_remove(&streams->by_workflow, set->key);
+        free(set);
     }
-    id_map_remove(&streams->by_attempt, map_key(stream->key.index, stream->key.ordinal));
-    set_free_if_empty(streams, stream->attempt.first);
+}
+
+static void stream_free(struct streams *streams, struct stream *stream)
+{
+    for (size_t i = 0; i < stream->member_count; i++)
+        member_remove(streams, &stream->members[i]);
 
     share_release(&stream->share);
     chunks_done(&stream->chunks);
@@ -63,52 +97,66 @@ static void stream_delete(struct streams *streams, struct stream *stream)
     free(stream);
 }
 
-static struct bytes text_copy(uint8_t *to, struct bytes text)
+static void stream_delete(struct streams *streams, struct stream *stream)
 {
-    if (text.size > 0)
-        memcpy(to, text.data, text.size);
-    return bytes_of(to, text.size);
+    if (stream->end_order == 0)
+        LIST_REMOVE(&streams->running, stream, link);
+    else
+        LIST_REMOVE(&streams->ended, stream, link);
+    id_map_remove(&streams->by_attempt, map_key(stream->key.index, stream->key.ordinal));
+    stream_free(streams, stream);
 }
 
-static struct stream_set *set_get(struct streams *streams, struct id128 first)
+/* Advances `to` past the copy. */
+static struct bytes text_copy(uint8_t **to, struct bytes text)
 {
-    struct stream_set *set = id_map_get(&streams->by_workflow, first);
-    if (set != NULL)
-        return set;
-
-    set = calloc(1, sizeof *set);
-    if (set != NULL && id_map_put(&streams->by_workflow, first, set))
-        return set;
-    free(set);
-    return NULL;
+    const struct bytes copy = bytes_of(*to, text.size);
+    if (text.size > 0)
+        memcpy(*to, text.data, text.size);
+    *to += text.size;
+    return copy;
 }
 
 /* Returns NULL without room. */
 static struct stream *stream_new(struct streams *streams, const struct sender *sender,
                                  const struct msg_fence *fence, const struct live_attempt *attempt)
 {
-    struct stream *stream = calloc(1, sizeof *stream + attempt->name.size + attempt->type.size);
+    const size_t member_count = 2 + attempt->ancestor_count;
+    struct stream *stream =
+        calloc(1, sizeof *stream + member_count * sizeof *stream->members + texts_bytes(attempt));
     if (stream == NULL)
         return NULL;
+
+    uint8_t *texts = (uint8_t *)&stream->members[member_count];
     stream->key = (struct attempt_key){fence->index, fence->ordinal};
     stream->session = sender->session;
     stream->attempt = *attempt;
-    stream->attempt.name = text_copy(stream->texts, attempt->name);
-    stream->attempt.type = text_copy(stream->texts + attempt->name.size, attempt->type);
+    stream->attempt.name = text_copy(&texts, attempt->name);
+    stream->attempt.type = text_copy(&texts, attempt->type);
+    stream->attempt.workflow_id = text_copy(&texts, attempt->workflow_id);
+    stream->attempt.ancestors = NULL;
+    stream->attempt.ancestor_count = 0;
 
-    if (share_take(&stream->share, sender->holder, POOL_STREAMS, stream_bytes(stream)))
-        stream->set = set_get(streams, attempt->first);
-    if (stream->set == NULL ||
+    const struct live_ancestor own = {attempt->run, attempt->first};
+    bool has_room = member_add(streams, stream, own, AUDIENCE_OWN) &&
+                    member_add(streams, stream, own, AUDIENCE_FAMILY);
+    for (size_t i = 0; i < attempt->ancestor_count && has_room; i++)
+        has_room = member_add(streams, stream, attempt->ancestors[i], AUDIENCE_FAMILY);
+
+    if (!has_room ||
+        !share_take(&stream->share, sender->holder, POOL_STREAMS, stream_bytes(stream)) ||
         !id_map_put(&streams->by_attempt, map_key(fence->index, fence->ordinal), stream)) {
-        set_free_if_empty(streams, attempt->first);
-        share_release(&stream->share);
-        free(stream);
+        stream_free(streams, stream);
         return NULL;
     }
-
     LIST_APPEND(&streams->running, stream, link);
-    LIST_APPEND(&stream->set->running, stream, set_link);
     return stream;
+}
+
+static void readers_wake(struct partition *partition, const struct stream *stream, uint64_t index)
+{
+    for (size_t i = 0; i < stream->member_count; i++)
+        wakes_add(partition, stream->members[i].run, stream->members[i].audience, index);
 }
 
 /* Returns NULL unless the sender holds the attempt and there is room. The reader notes the rows
@@ -138,7 +186,7 @@ static void stream_changed(struct partition *partition, struct stream *stream)
             chunks_drop_oldest(&stream->chunks);
         share_force(&stream->share, holder, POOL_STREAMS, stream_bytes(stream));
     }
-    wakes_add(partition, stream->attempt.run, 0);
+    readers_wake(partition, stream, 0);
 }
 
 /* ---- from workers ---- */
@@ -276,8 +324,12 @@ void streams_decided(struct partition *partition, const struct decision *decisio
         stream->expires_us = partition->replica->now_us + LINGER_US;
         LIST_REMOVE(&streams->running, stream, link);
         LIST_APPEND(&streams->ended, stream, link);
-        LIST_REMOVE(&stream->set->running, stream, set_link);
-        LIST_APPEND(&stream->set->ended, stream, set_link);
+        for (size_t k = 0; k < stream->member_count; k++) {
+            struct stream_member *member = &stream->members[k];
+            LIST_REMOVE(&member->set->running, member, link);
+            LIST_APPEND(&member->set->ended, member, link);
+        }
+        readers_wake(partition, stream, index); /* the header of an ancestor need not change */
     }
 }
 
@@ -296,6 +348,11 @@ void streams_init(struct partition *partition, uint64_t map_seed)
         (struct streams){.by_attempt.seed = map_seed, .by_workflow.seed = map_seed};
 }
 
+void streams_begin(struct partition *partition)
+{
+    partition->streams.resent_us = partition->replica->now_us + RESEND_US;
+}
+
 void streams_end(struct partition *partition)
 {
     struct streams *streams = &partition->streams;
@@ -312,9 +369,10 @@ void streams_end(struct partition *partition)
 
 /* ---- for readers ---- */
 
-struct stream_set *streams_of(const struct partition *partition, struct id128 first)
+struct stream_set *streams_of(const struct partition *partition, struct id128 first,
+                              enum audience audience)
 {
-    return id_map_get(&partition->streams.by_workflow, first);
+    return id_map_get(&partition->streams.by_workflow, audience_key(first, audience));
 }
 
 bool streams_note_reader(struct stream_set *set, uint64_t connection)

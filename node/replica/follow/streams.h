@@ -4,6 +4,7 @@
  *    a new leader everything again.
  * 2. A worker is never rejected or delayed for lack of room. Its oldest chunks are dropped instead.
  * 3. A stream outlasts its attempt for a while, for the readers that are between two requests.
+ * 4. A stream joins a set of each ancestor when it begins, so no reader has to search for children.
  */
 #ifndef PAWL_NODE_REPLICA_FOLLOW_STREAMS_H
 #define PAWL_NODE_REPLICA_FOLLOW_STREAMS_H
@@ -16,6 +17,8 @@
 struct partition;
 
 void streams_init(struct partition *partition, uint64_t map_seed);
+/* Call when the node has become the leader. */
+void streams_begin(struct partition *partition);
 /* Forgets all streams. */
 void streams_end(struct partition *partition);
 
@@ -32,8 +35,9 @@ MUST_USE enum pawl_error streams_take(struct partition *partition,
 void streams_decided(struct partition *partition, const struct decision *decision, uint64_t index);
 void streams_expire(struct partition *partition);
 
-/* Returns NULL if the workflow that began with this run has no stream. */
-struct stream_set *streams_of(const struct partition *partition, struct id128 first);
+/* Returns NULL if the workflow that began with this run has no stream for the audience. */
+struct stream_set *streams_of(const struct partition *partition, struct id128 first,
+                              enum audience audience);
 /* Returns false if the connection was noted recently. */
 bool streams_note_reader(struct stream_set *set, uint64_t connection);
 

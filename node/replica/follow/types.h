@@ -7,10 +7,11 @@
 
 struct streams {
     struct id_map by_attempt;  /* struct stream */
-    struct id_map by_workflow; /* the first run -> struct stream_set */
+    struct id_map by_workflow; /* audience_key of the first run -> struct stream_set */
     LIST_OF(struct stream) running;
     LIST_OF(struct stream) ended; /* the oldest first */
     uint64_t progress_tick;       /* counts the changes of progress values */
+    uint64_t resent_us;           /* by then the workers have sent a new leader their streams */
 };
 
 struct wakes {

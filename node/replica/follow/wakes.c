@@ -23,10 +23,11 @@ void wakes_reader_remove(struct partition *partition)
 }
 
 /* Without memory, the reader looks again when its wait is over. */
-void wakes_add(struct partition *partition, struct id128 run, uint64_t index)
+void wakes_add(struct partition *partition, struct id128 run, enum audience audience,
+               uint64_t index)
 {
     struct buffer *pending = &partition->wakes.pending;
-    const struct wake wake = {wake_key(run), index};
+    const struct wake wake = {wake_key(run, audience), index};
     if (id_map_get(&partition->result_waits.by_run, wake.key) != NULL)
         buffer_append(pending, &wake, sizeof wake);
     pending->is_failed = false;
@@ -41,20 +42,26 @@ void wakes_decided(struct partition *partition, const struct decision *decision,
         if (write->table != TABLE_INSTANCE || write->key.size != sizeof run.byte)
             continue;
         memcpy(run.byte, write->key.data, sizeof run.byte);
-        wakes_add(partition, run, index);
+        wakes_add(partition, run, AUDIENCE_OWN, index);
+        wakes_add(partition, run, AUDIENCE_FAMILY, index);
     }
 }
 
 /* Memory has only the newest uncommitted header, so an earlier one is told a little late. */
-void wakes_catch_up(struct partition *partition, struct id128 run, uint64_t index)
+void wakes_catch_up(struct partition *partition, struct id128 run, enum audience audience,
+                    const struct stream_set *set, uint64_t index)
 {
+    const struct stream_member *ended = set != NULL ? set->ended.last : NULL;
+    if (ended != NULL && ended->stream->end_order / END_PLACES > index)
+        wakes_add(partition, run, audience, ended->stream->end_order / END_PLACES);
+
     struct memory_reader reader = {
         .memory = partition->memory, .level = MEMORY_HEAD, .arena = &partition->replica->scratch};
     const struct view view = memory_view(&reader);
     struct bytes header;
     if (view.get(view.self, TABLE_INSTANCE, id128_bytes(&run), &header) != PAWL_E_NOT_LOADED &&
         reader.newest_index > index)
-        wakes_add(partition, run, reader.newest_index);
+        wakes_add(partition, run, audience, reader.newest_index);
 }
 
 void wakes_take(struct partition *partition,

@@ -5,24 +5,27 @@
 #ifndef PAWL_NODE_REPLICA_FOLLOW_WAKES_H
 #define PAWL_NODE_REPLICA_FOLLOW_WAKES_H
 
-#include "workflow/engine.h"
+#include "node/replica/follow/stream.h"
 
 struct partition;
 
-static inline struct id128 wake_key(struct id128 run)
+static inline struct id128 wake_key(struct id128 run, enum audience audience)
 {
     be64_put(run.byte, ~be64_get(run.byte));
-    return run;
+    return audience_key(run, audience);
 }
 
 void wakes_reader_add(struct partition *partition);
 void wakes_reader_remove(struct partition *partition);
 
 /* Does nothing unless a reader waits for the run. */
-void wakes_add(struct partition *partition, struct id128 run, uint64_t index);
+void wakes_add(struct partition *partition, struct id128 run, enum audience audience,
+               uint64_t index);
 void wakes_decided(struct partition *partition, const struct decision *decision, uint64_t index);
-/* Call when a reader that has seen the rows as of `index` has begun to wait. */
-void wakes_catch_up(struct partition *partition, struct id128 run, uint64_t index);
+/* Call when a reader that has seen the rows as of `index` has begun to wait. `set` has its
+ * streams, or is NULL. */
+void wakes_catch_up(struct partition *partition, struct id128 run, enum audience audience,
+                    const struct stream_set *set, uint64_t index);
 /* Calls `wake` with the key of each run that is due. */
 void wakes_take(struct partition *partition,
                 void (*wake)(struct partition *partition, struct id128 key));

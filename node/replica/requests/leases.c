@@ -62,6 +62,7 @@ void leases_begin(struct partition *partition)
     partition->leases.recalls_revoked = false;
     dispatch_clear(partition->dispatch);
     registry_begin(partition);
+    streams_begin(partition);
 }
 
 static void end_session(struct partition *partition, struct client_session *session)

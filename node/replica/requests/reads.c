@@ -415,11 +415,15 @@ static size_t answer_follow(struct partition *partition, struct reading *reading
         return 0;
     }
 
-    struct stream_set *set = streams_of(partition, page_first_run(live));
+    const enum audience audience = target.includes_children ? AUDIENCE_FAMILY : AUDIENCE_OWN;
+    const bool is_new_leader = partition->replica->now_us < partition->streams.resent_us;
+    struct stream_set *set = streams_of(partition, page_first_run(live), audience);
     const struct page_source source = {.live = live,
                                        .index = index,
                                        .term = partition->role.term,
                                        .set = set,
+                                       .may_lack_children =
+                                           is_new_leader && audience == AUDIENCE_FAMILY,
                                        .omissions = target.omissions,
                                        .hides_payloads = reading->origin.redacted_kind != 0};
     struct buffer page = {0};
@@ -429,8 +433,8 @@ static size_t answer_follow(struct partition *partition, struct reading *reading
     if (page.is_failed) {
         refuse(partition, reading, PAWL_E_NO_MEMORY);
     } else if (summary.event_count == 0 && !summary.is_finished && waits_for_end(reading)) {
-        watch(partition, reading, wake_key(run));
-        wakes_catch_up(partition, run, index);
+        watch(partition, reading, wake_key(run, audience));
+        wakes_catch_up(partition, run, audience, set, index);
     } else {
         /* A record for each chunk would flood the log of reads. */
         const bool is_new = set != NULL && streams_note_reader(set, reading->origin.connection);

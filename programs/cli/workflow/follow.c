@@ -128,7 +128,8 @@ static enum pawl_error page_ask(struct session *session, const struct pawl_targe
         .workflow_id = target->workflow_id,
         .run = target->run,
         .after = follower->after[0] != '\0' ? follower->after : NULL,
-        .wait_ms = deadline_ms - now_ms < WAIT_MS ? (uint32_t)(deadline_ms - now_ms) : WAIT_MS};
+        .wait_ms = deadline_ms - now_ms < WAIT_MS ? (uint32_t)(deadline_ms - now_ms) : WAIT_MS,
+        .includes_children = session->arguments->values[OPTION_CHILDREN] != NULL};
     struct pawl_answer *answer = NULL;
     const enum pawl_error error = pawl_follow(session->pawl, &follow, &answer, &session->diag);
     session_answer_take(session, answer);

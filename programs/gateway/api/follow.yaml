@@ -22,6 +22,13 @@ paths:
           in: header
           description: Overrides `after`.
           schema: {type: string, maxLength: 2048}
+        - &children
+          name: children
+          in: query
+          description: >-
+            Also send the chunks and the progress of awaited children and their descendants. With a
+            token, only the token decides.
+          schema: {type: boolean}
         - name: token
           in: query
           description: A token of `createFollowToken`, in place of a credential.
@@ -36,7 +43,7 @@ paths:
     parameters:
       - $ref: '#/components/parameters/NamespaceOrAll'
       - $ref: '#/components/parameters/Run'
-    get: {<<: *follow, operationId: followRun, parameters: [*after, *lastEventId]}
+    get: {<<: *follow, operationId: followRun, parameters: [*after, *lastEventId, *children]}
   /v1/namespaces/{namespace}/workflows/{workflowId}/follow-tokens:
     parameters: *workflow
     post:
@@ -62,6 +69,7 @@ components:
           description: >-
             `status`, `state`, `attempt`, `chunk`, `progress`, `gap`, `attempt-end` or `result`.
             Ignore any other.
+        workflowId: {type: string, description: The descendant to which an `attempt` belongs.}
         run: {type: string}
         status: {$ref: '#/components/schemas/WorkflowStatus'}
         state: {description: What the function exposes.}
@@ -74,7 +82,7 @@ components:
         index: {type: integer, format: int64, description: 'The number of the chunk, from 0.'}
         data: {description: The chunk.}
         progress: {description: The newest progress value.}
-        missed: {type: integer, format: int64, description: How many chunks are no longer kept.}
+        missed: {type: integer, format: int64, description: How many chunks are missing.}
         complete: {type: boolean, description: The reader has the attempt's last chunk.}
         succeeded: {type: boolean, description: It has completed its step; absent if unknown.}
         output: {description: The output of a completed workflow.}
@@ -90,6 +98,7 @@ components:
           maximum: 86400000
           description: 'How long the token lasts (default: one hour).'
         progress: {type: boolean, description: The holder also gets the steps' progress.}
+        children: {type: boolean, description: The holder also gets the descendants' chunks.}
         run:
           type: string
           description: 'The run to follow, which must have this workflow ID (default: the newest).'

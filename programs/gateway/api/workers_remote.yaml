@@ -357,7 +357,9 @@ components:
         code:
           type: string
           description: '`OK`, `STALE` if the assignment had ended, or another error code.'
-        detail: {type: string, description: The reason for a code other than `OK`.}
+        detail:
+          type: string
+          description: The reason for the code. With `OK`, why the output has failed the step.
         retryable:
           type: boolean
           description: If true, send the report again. If false, remove the fence from `held`.
@@ -422,7 +424,7 @@ components:
         command:
           type: string
           enum: [step, sleep, listen, human, child, signal, stop, compensate, cancel, commit,
-                 attributes, reply, reject, return, fail, continue]
+                 attributes, settle, reply, reject, return, fail, continue]
         at:
           {type: integer, format: int64, nullable: true,
            description: 'The time of an input, in milliseconds since 1970.'}
@@ -431,6 +433,8 @@ components:
         error:
           {type: object, additionalProperties: true, nullable: true,
            description: 'The error of an operation, or of `fail`.'}
+        effect: {type: string, nullable: true, description: 'What a `settle` states.'}
+        undeliverable: {type: string, nullable: true, description: 'Why a `return` has no `value`.'}
         run: {type: string, nullable: true, description: 'The run that has started.'}
         startedBy: {type: string, nullable: true, description: 'The credential that started it.'}
         workflowId:

@@ -23,8 +23,10 @@ static_assert(PREFIX_BYTES + sodium_base64_ENCODED_LEN(sizeof(struct sealed), BA
                   FOLLOW_TOKEN_TEXT_BYTES,
               "the text of a token has a fixed size");
 
-/* Keeps it from passing for a session cookie, which has the same key. */
-static const uint8_t purpose = TICKET_FOLLOW;
+/* The first byte keeps a token from passing for a session cookie, which has the same key. Only a
+ * token that shows children authenticates the second one too, so a gateway of 0.8.0 rejects it. As
+ * a flag in `shows_progress`, it would make that gateway show the progress. */
+static const uint8_t purpose[] = {TICKET_FOLLOW, 'c'};
 
 struct id128 follow_workflow_hash(const char *namespace_name, const char *workflow_id)
 {
@@ -49,14 +51,22 @@ void follow_token_write(const uint8_t secret[KEY_BYTES], const struct follow_gra
 
     struct sealed sealed;
     randombytes_buf(sealed.nonce, sizeof sealed.nonce);
-    (void)crypto_aead_xchacha20poly1305_ietf_encrypt(sealed.cipher, NULL, (const uint8_t *)&plain,
-                                                     sizeof plain, &purpose, 1, NULL, sealed.nonce,
-                                                     key);
+    (void)crypto_aead_xchacha20poly1305_ietf_encrypt(
+        sealed.cipher, NULL, (const uint8_t *)&plain, sizeof plain, purpose,
+        1 + grant->shows_children, NULL, sealed.nonce, key);
     sodium_memzero(&plain, sizeof plain);
 
     memcpy(text_out, FOLLOW_TOKEN_PREFIX, PREFIX_BYTES);
     (void)sodium_bin2base64(text_out + PREFIX_BYTES, FOLLOW_TOKEN_TEXT_BYTES - PREFIX_BYTES,
                             (const uint8_t *)&sealed, sizeof sealed, BASE64);
+}
+
+static bool unseal(const struct sealed *sealed, bool shows_children,
+                   const uint8_t key[TICKET_KEY_BYTES], struct plain *plain_out)
+{
+    return crypto_aead_xchacha20poly1305_ietf_decrypt(
+               (uint8_t *)plain_out, NULL, NULL, sealed->cipher, sizeof sealed->cipher, purpose,
+               1 + shows_children, sealed->nonce, key) == 0;
 }
 
 bool follow_token_read(struct bytes text, const uint8_t key[TICKET_KEY_BYTES],
@@ -67,17 +77,18 @@ bool follow_token_read(struct bytes text, const uint8_t key[TICKET_KEY_BYTES],
     if (text.size != FOLLOW_TOKEN_TEXT_BYTES - 1 ||
         !bytes_have_prefix(text, BYTES_LITERAL(FOLLOW_TOKEN_PREFIX)) ||
         sodium_base642bin((uint8_t *)&sealed, sizeof sealed, (const char *)text.data + PREFIX_BYTES,
-                          text.size - PREFIX_BYTES, NULL, NULL, NULL, BASE64) != 0 ||
-        crypto_aead_xchacha20poly1305_ietf_decrypt((uint8_t *)&plain, NULL, NULL, sealed.cipher,
-                                                   sizeof sealed.cipher, &purpose, 1, sealed.nonce,
-                                                   key) != 0)
+                          text.size - PREFIX_BYTES, NULL, NULL, NULL, BASE64) != 0)
+        return false;
+    const bool shows_children = unseal(&sealed, true, key, &plain);
+    if (!shows_children && !unseal(&sealed, false, key, &plain))
         return false;
 
     memcpy(secret_out, plain.secret, KEY_BYTES);
     *grant_out = (struct follow_grant){.workflow = plain.workflow,
                                        .first = plain.first,
                                        .expires_ms = be64_get(plain.expires_ms),
-                                       .shows_progress = plain.shows_progress != 0};
+                                       .shows_progress = plain.shows_progress != 0,
+                                       .shows_children = shows_children};
     memcpy(grant_out->id.byte, sealed.nonce, sizeof grant_out->id.byte);
     sodium_memzero(&plain, sizeof plain);
     return true;

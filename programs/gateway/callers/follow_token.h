@@ -17,7 +17,7 @@ struct follow_grant {
     struct id128 workflow; /* see follow_workflow_hash */
     struct id128 first;    /* the run with which the workflow began */
     uint64_t expires_ms;   /* since 1970 */
-    bool shows_progress;
+    bool shows_progress, shows_children;
 };
 
 struct id128 follow_workflow_hash(const char *namespace_name, const char *workflow_id);

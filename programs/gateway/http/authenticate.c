@@ -164,12 +164,7 @@ static bool session_read(struct request *request, struct ticket *ticket_out)
 static struct bytes follow_token_of(const struct exchange *exchange)
 {
     const bool is_accepted = strcmp(exchange->request.operation->id, "followWorkflow") == 0;
-    for (struct bytes rest = exchange->query; is_accepted && rest.size > 0;) {
-        struct bytes value = text_split(&rest, '&');
-        if (text_is(text_split(&value, '='), "token"))
-            return value.data != NULL ? value : BYTES_LITERAL("");
-    }
-    return bytes_of(NULL, 0);
+    return is_accepted ? follow_token_in(exchange->query) : bytes_of(NULL, 0);
 }
 
 /* The handler checks the workflow. */

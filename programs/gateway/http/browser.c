@@ -7,9 +7,35 @@
 
 #include "programs/gateway/base/fields.h"
 
+struct bytes follow_token_in(struct bytes query)
+{
+    while (query.size > 0) {
+        struct bytes value = text_split(&query, '&');
+        if (text_is(text_split(&value, '='), "token"))
+            return value.data != NULL ? value : BYTES_LITERAL("");
+    }
+    return bytes_of(NULL, 0);
+}
+
+/* Such a request uses no cookie and no header, so its origin gains nothing but its own token. It is
+ * not routed yet, and may be the preflight of a reconnection. */
+static bool follows_by_token(struct exchange *exchange)
+{
+    struct request *request = &exchange->request;
+    struct route route;
+    return list_has("GET,OPTIONS", bytes_string(exchange->method)) &&
+           follow_token_in(exchange->query).data != NULL &&
+           route_find(&request->gateway->api, "GET", exchange->path, &request->arena, &route,
+                      NULL) == PAWL_OK &&
+           route.operation != NULL && strcmp(route.operation->id, "followWorkflow") == 0;
+}
+
 /* Returns the value of Access-Control-Allow-Origin, or NULL. */
 static const char *origin_allowed(struct request *request)
 {
+    if (follows_by_token(exchange_of(request)))
+        return "*";
+
     const char *allowed = request->gateway->config->cors_origins;
     const char *origin = allowed != NULL ? request_header(request, "Origin") : NULL;
     if (origin == NULL)

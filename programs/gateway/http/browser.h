@@ -4,7 +4,9 @@
 
 #include "programs/gateway/http/exchange.h"
 
-/* Adds the CORS headers if the request comes from a configured origin. */
+/* Returns the follow token in a query. Data is NULL if there is none. */
+struct bytes follow_token_in(struct bytes query);
+/* Adds the CORS headers if the request comes from a configured origin, or follows by a token. */
 void cors_headers_add(struct exchange *exchange);
 /* Answers a preflight request from a configured origin; returns false for any other request. */
 bool cors_preflight_answer(struct exchange *exchange);

@@ -75,7 +75,9 @@ static void page_ask(struct request *request)
         .after = follower->after[0] != '\0' ? follower->after : NULL,
         .wait_ms = exchange->phase == PHASE_STREAMING ? WAIT_MS : 0,
         .omits_progress = has_token && !exchange->follower.grant.shows_progress,
-        .omits_error = has_token};
+        .omits_error = has_token,
+        .includes_children = has_token ? exchange->follower.grant.shows_children
+                                       : request_flag(request, "children")};
     request_next_call(request, &(struct call_options){.on_drain = stream_finish});
     REQUEST_CALL(request, page_answered, pawl_follow, &follow);
 }
@@ -247,7 +249,8 @@ static void token_issue(struct request *request, struct pawl_answer *answer)
         .workflow =
             follow_workflow_hash(request->namespace_name, request_text(request, "workflowId")),
         .expires_ms = clock_wall_ms() + ttl_ms,
-        .shows_progress = value_map_is_true(body, BYTES_LITERAL("progress"))};
+        .shows_progress = value_map_is_true(body, BYTES_LITERAL("progress")),
+        .shows_children = value_map_is_true(body, BYTES_LITERAL("children"))};
     if (!id128_parse(value_map_string(answer_value(answer), BYTES_LITERAL("first")),
                      &grant.first)) {
         request_fail(request, PAWL_E_INTERNAL, "the cluster has not named the workflow's run");

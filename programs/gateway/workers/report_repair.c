@@ -128,7 +128,7 @@ static void turn_repair(struct bytes turn, struct arena *arena, struct buffer *o
     const struct bytes kept =
         error == PAWL_OK ? turn_admit(buffer_bytes(&value), arena) : value_null;
 
-    if (value_kind_of(kept) == VALUE_MAP)
+    if (error == PAWL_OK && kept.data == value.data)
         buffer_append(out, turn.data, turn.size);
     else
         json_write(kept, JSON_COMPACT, out);

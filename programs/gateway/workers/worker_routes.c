@@ -7,6 +7,7 @@
 #include "programs/gateway/workers/report_repair.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/fence_text.h"
+#include "proto/reasons/excess.h"
 #include "proto/text/json.h"
 
 #include "programs/gateway/workers/handlers.def"
@@ -172,9 +173,24 @@ static enum pawl_error error_read(struct request *request, struct bytes error,
     return problem_keep(request, &problem, report);
 }
 
-/* One pass over the members, because an output can be large. */
+/* libpawl would fail the step too, but could not tell its worker. */
+static enum pawl_error output_check(struct request *request, struct bytes output,
+                                    const char **output_error)
+{
+    if (output.size == 0 || value_check(output, NULL, NULL) != PAWL_E_LIMIT)
+        return PAWL_OK;
+
+    struct pawl_diag cause, detail;
+    output_excess_describe(output, &cause);
+    (void)diag_fail(&detail, PAWL_E_LIMIT, REPORT_OUTPUT_REJECTED "%s", cause.text);
+    *output_error = arena_string(&request->arena, bytes_string(detail.text));
+    return *output_error != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+/* One pass over the members, because an output can be large. `output_error` is kept or set only if
+ * the output fails the step. */
 static enum pawl_error report_read(struct request *request, struct bytes value,
-                                   const char *output_error, struct pawl_remote_report *report)
+                                   const char **output_error, struct pawl_remote_report *report)
 {
     int64_t step = 0;
     report->size = sizeof *report;
@@ -199,11 +215,16 @@ static enum pawl_error report_read(struct request *request, struct bytes value,
     }
     if (report->run == NULL)
         return PAWL_E_NO_MEMORY;
-    if (output_error == NULL || report->outcome != PAWL_STEP_COMPLETED)
+    if (report->outcome != PAWL_STEP_COMPLETED)
+        *output_error = NULL;
+    else
+        TRY(output_check(request, bytes_of(report->output_msgpack, report->output_bytes),
+                         output_error));
+    if (*output_error == NULL)
         return PAWL_OK;
     const struct pawl_problem problem = {.size = sizeof problem,
                                          .title = REPORT_UNDELIVERABLE,
-                                         .detail = output_error,
+                                         .detail = *output_error,
                                          .is_final = true,
                                          .effect = PAWL_EFFECT_DONE};
     report->outcome = PAWL_STEP_FAILED;
@@ -235,6 +256,41 @@ static enum pawl_error reports_parse(struct request *request, struct report_repa
     return PAWL_OK;
 }
 
+static void result_pack(struct bytes result, const char *output_error, struct buffer *out)
+{
+    const bool is_told =
+        output_error != NULL && text_is(value_map_string(result, BYTES_LITERAL("code")), "OK");
+    struct members at = members_of(result);
+    pack_map(out, at.count);
+    while (members_next(&at)) {
+        pack_string(out, at.key);
+        if (is_told && text_is(at.key, "detail"))
+            pack_text(out, output_error);
+        else
+            pack_value(out, at.value);
+    }
+}
+
+/* Tells the worker of each output that has failed its step, for the worker's log. */
+static void relay_with_output_errors(struct request *request, struct pawl_answer *answer)
+{
+    if (request_relay_error(request, answer))
+        return;
+
+    const char *const *output_errors = request->state;
+    struct members results = members_of(member_of(answer_value(answer), "results"));
+    struct buffer told = {0};
+    pack_map(&told, 1);
+    pack_text(&told, "results");
+    pack_array(&told, results.count);
+    while (members_next(&results))
+        result_pack(results.value, output_errors[results.taken - 1], &told);
+
+    request_reply_verbatim(request, 200,
+                           told.is_failed ? answer_value(answer) : buffer_bytes(&told));
+    buffer_done(&told);
+}
+
 static enum pawl_error reports_send(struct request *request, struct report_repairs *repairs,
                                     struct buffer *value)
 {
@@ -247,12 +303,20 @@ static enum pawl_error reports_send(struct request *request, struct report_repai
     struct members at = members_of(body.value);
     struct pawl_remote_report *reports =
         arena_array(&request->arena, at.count + 1, sizeof *reports);
-    if (reports == NULL)
+    const char **output_errors = arena_array(&request->arena, at.count + 1, sizeof *output_errors);
+    if (reports == NULL || output_errors == NULL)
         return PAWL_E_NO_MEMORY;
-    for (size_t i = 0; members_next(&at); i++)
-        TRY(report_read(request, at.value, repairs->output_errors[i], &reports[i]));
-    REQUEST_CALL(request, relay_unchanged, pawl_remote_report, request_text(request, "workerId"),
-                 reports, at.count);
+
+    request_continuation relay = relay_unchanged;
+    for (size_t i = 0; members_next(&at); i++) {
+        output_errors[i] = repairs->output_errors[i];
+        TRY(report_read(request, at.value, &output_errors[i], &reports[i]));
+        if (output_errors[i] != NULL)
+            relay = relay_with_output_errors;
+    }
+    request->state = output_errors;
+    REQUEST_CALL(request, relay, pawl_remote_report, request_text(request, "workerId"), reports,
+                 at.count);
     return PAWL_OK;
 }
 

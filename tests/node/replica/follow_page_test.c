@@ -18,6 +18,7 @@ struct attempt {
     struct chunks at_worker;
     uint64_t next; /* that the worker sends */
     struct stream *at_leader;
+    struct stream_member member; /* of that stream */
     bool has_ended;
 
     /* The reader's own books */
@@ -31,6 +32,7 @@ struct world {
     struct attempt attempts[ATTEMPTS_MAX];
     size_t attempt_count;
     bool is_closed;
+    bool is_of_children, is_leader_new; /* the rows show none of the attempts */
     struct buffer last_id;
     bool is_told_of_crowd, has_result;
 };
@@ -66,7 +68,8 @@ static void worker_send(struct world *world, struct attempt *attempt, bool is_an
     if (attempt->at_leader == NULL) {
         attempt->at_leader = calloc(1, sizeof *attempt->at_leader);
         attempt->at_leader->key.index = (uint64_t)(attempt - world->attempts);
-        LIST_APPEND(&world->set.running, attempt->at_leader, set_link);
+        attempt->member = (struct stream_member){.stream = attempt->at_leader};
+        LIST_APPEND(&world->set.running, &attempt->member, link);
     }
 
     const struct chunks *kept = &attempt->at_worker;
@@ -92,8 +95,8 @@ static void attempt_end(struct world *world, struct attempt *attempt)
 
     attempt->has_ended = attempt->at_leader->has_last = true;
     attempt->at_leader->end_order = end_order_of(++world->index, 0);
-    LIST_REMOVE(&world->set.running, attempt->at_leader, set_link);
-    LIST_APPEND(&world->set.ended, attempt->at_leader, set_link);
+    LIST_REMOVE(&world->set.running, &attempt->member, link);
+    LIST_APPEND(&world->set.ended, &attempt->member, link);
 }
 
 static void leader_lose(struct world *world)
@@ -114,7 +117,7 @@ static void live_pack(const struct world *world, struct buffer *out)
     size_t size = 0;
     for (size_t i = 0; i < world->attempt_count; i++) {
         be64_put(keys + size, i);
-        size += world->attempts[i].has_ended ? 0 : LIVE_ASSIGNMENT_BYTES;
+        size += world->attempts[i].has_ended || world->is_of_children ? 0 : LIVE_ASSIGNMENT_BYTES;
     }
 
     pack_map(out, 3);
@@ -173,7 +176,8 @@ static void page_read(struct world *world, uint64_t event_count_max)
     const struct page_source source = {.live = buffer_bytes(&live),
                                        .index = world->index,
                                        .term = world->term,
-                                       .set = &world->set};
+                                       .set = &world->set,
+                                       .may_lack_children = world->is_leader_new};
     (void)page_pack(&source, &cursor, &page);
     assert_true(page.size < PAGE_BYTES + CHUNK_BYTES_MAX + FOLLOW_ID_BYTES_MAX);
 
@@ -282,6 +286,34 @@ static void test_attempts_beyond_the_limit_take_turns(void **state)
         assert_true(world.attempts[i].is_complete);
 }
 
+static void test_a_new_leader_waits_for_the_attempts_of_children(void **state)
+{
+    (void)state;
+    for (int is_closing = 0; is_closing <= 1; is_closing++) {
+        struct world world = {.index = 1, .term = 1, .attempt_count = 2, .is_of_children = true};
+        struct attempt *running = &world.attempts[0], *ended = &world.attempts[1];
+        for (struct attempt *at = running; at <= ended; at++) {
+            chunk_stream(at, 0);
+            worker_send(&world, at, false);
+        }
+        page_read(&world, UINT64_MAX);
+        attempt_end(&world, ended);
+
+        leader_lose(&world);
+        world.is_leader_new = true;
+        page_read(&world, UINT64_MAX);
+        assert_false(running->is_end_seen);
+
+        worker_send(&world, running, false);
+        world.is_leader_new = is_closing;
+        page_read(&world, UINT64_MAX);
+        assert_int_equal(ended->is_end_seen, !is_closing);
+
+        world_finish(&world);
+        assert_true(running->is_complete && !ended->is_complete);
+    }
+}
+
 static void test_a_malformed_id_is_rejected(void **state)
 {
     static const char *const ids[] = {".",
@@ -312,6 +344,7 @@ int main(void)
         cmocka_unit_test(test_a_reader_misses_and_repeats_nothing),
         cmocka_unit_test(test_a_reader_is_told_of_each_dropped_chunk),
         cmocka_unit_test(test_attempts_beyond_the_limit_take_turns),
+        cmocka_unit_test(test_a_new_leader_waits_for_the_attempts_of_children),
         cmocka_unit_test(test_a_malformed_id_is_rejected),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

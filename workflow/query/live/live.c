@@ -29,6 +29,31 @@ static struct bytes step_name(const struct run_row *row, const struct step_row *
                : step->type;
 }
 
+/* A reader's permission covers only its own namespace. */
+static enum pawl_error ancestors_find(const struct changes *rows, const struct run_row *row,
+                                      struct live_attempt *attempt)
+{
+    struct live_ancestor *ancestors =
+        arena_array(rows->arena, row->parent.depth + 1, sizeof *ancestors);
+    if (ancestors == NULL)
+        return PAWL_E_NO_MEMORY;
+    attempt->ancestors = ancestors;
+
+    struct query_run parent = {.id = row->parent.run};
+    while (attempt->ancestor_count < row->parent.depth) {
+        const enum pawl_error error = find_header(rows, parent.id, &parent.row);
+        if (error != PAWL_OK)
+            return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+        if (!bytes_equal(parent.row.namespace_name, row->namespace_name))
+            break;
+
+        ancestors[attempt->ancestor_count++] =
+            (struct live_ancestor){parent.id, query_first_run(&parent)};
+        parent.id = parent.row.parent.run;
+    }
+    return PAWL_OK;
+}
+
 enum pawl_error wf_live_attempt(const struct view *view, struct id128 session,
                                 const struct msg_fence *fence, struct arena *arena,
                                 struct live_attempt *attempt_out)
@@ -49,8 +74,9 @@ enum pawl_error wf_live_attempt(const struct view *view, struct id128 session,
                                          .step = handout.step,
                                          .attempt = step->attempt,
                                          .name = step_name(&run.row, step),
-                                         .type = step->type};
-    return PAWL_OK;
+                                         .type = step->type,
+                                         .workflow_id = run.row.workflow_id};
+    return ancestors_find(&rows, &run.row, attempt_out);
 }
 
 static enum pawl_error assignments_pack(struct query *query, const struct run_row *row)

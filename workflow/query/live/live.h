@@ -16,13 +16,22 @@
  */
 enum { LIVE_ASSIGNMENT_BYTES = 12 };
 
+/* A run that has started the attempt's run, or one of its ancestors, as a child to wait for. */
+struct live_ancestor {
+    struct id128 run, first;
+};
+
 struct live_attempt {
     struct id128 run, first;
     uint32_t step, attempt;
-    struct bytes name, type;
+    struct bytes name, type, workflow_id;
+
+    /* The parent comes first. They end before another namespace, or a run that was deleted. */
+    const struct live_ancestor *ancestors;
+    size_t ancestor_count;
 };
 
-/* Describes the attempt that a session holds under a fence. Its texts borrow from the view and the
+/* Describes the attempt that a session holds under a fence. It borrows from the view and the
  * arena. Returns PAWL_E_NOT_FOUND if the session does not hold it, or PAWL_E_NOT_LOADED. */
 MUST_USE enum pawl_error wf_live_attempt(const struct view *view, struct id128 session,
                                          const struct msg_fence *fence, struct arena *arena,

@@ -199,11 +199,12 @@ static bool is_refusal(const struct journal_event *event)
            problem_is(value_map_string(event->value, BYTES_LITERAL("type")), PROBLEM_CONFIGURATION);
 }
 
-/* The result depended on the credentials of that time. */
-static bool is_people_lookup(const struct journal_event *event)
+/* The result depended on the credentials, or the unknown outcomes, of that time. */
+static bool is_lookup(const struct journal_event *event)
 {
     return event->kind == EV_TASK_COMPLETED &&
-           bytes_equal(event->detail, BYTES_LITERAL(DETAIL_PEOPLE));
+           (bytes_equal(event->detail, BYTES_LITERAL(DETAIL_PEOPLE)) ||
+            bytes_equal(event->detail, BYTES_LITERAL(DETAIL_SETTLE)));
 }
 
 /* Values of what only followed are not needed. That of an incident identifies its doubt. */
@@ -214,7 +215,7 @@ static enum pawl_error values_fill(struct search *search, struct journal_record 
         if (event_is_from_outside(&events[i]) || events[i].kind == EV_STEP_SKIPPED ||
             events[i].kind == EV_INCIDENT_RAISED)
             TRY(query_event_value(search->query, search->run, &events[i]));
-        else if (!is_refusal(&events[i]) && !is_people_lookup(&events[i]))
+        else if (!is_refusal(&events[i]) && !is_lookup(&events[i]))
             events[i].value = bytes_of(NULL, 0);
         TRY(query_event_turn(search->query, search->run, &events[i]));
         events[i].value_number = 0;

@@ -97,11 +97,10 @@ static void late_pack(struct buffer *out, const struct late_report *late, struct
 static void step_pack(struct buffer *out, struct bytes workflow_id, const struct unknown_step *step,
                       enum note note, struct bytes late_value)
 {
-    static const char *const notes[] = {[NOTE_READ] = "read",
-                                        [NOTE_HARMLESS] = "harmless",
-                                        [NOTE_NO_EFFECT] = "no-effect",
-                                        [NOTE_COMPENSATED] = "compensated",
-                                        [NOTE_HANDLED] = "handled"};
+    static const char *const notes[] = {
+        [NOTE_READ] = "read",           [NOTE_HARMLESS] = "harmless",
+        [NOTE_NO_EFFECT] = "no-effect", [NOTE_COMPENSATED] = "compensated",
+        [NOTE_HANDLED] = "handled",     [NOTE_DEALT_WITH] = "handled"};
     static const char *const causes[] = {
         [LISTED_ACCEPTED] = "accepted",     [LISTED_ABANDONED] = "abandoned",
         [LISTED_UNFINISHED] = "unfinished", [LISTED_DROPPED] = "dropped",

@@ -16,6 +16,12 @@ enum note note_of(const struct unknown_step *entry)
         !WF_MUTANT(HARMLESS_CALLS))
         return NOTE_HARMLESS;
 
+    /* A lost worker can still do the work after the function has looked for it. */
+    if (entry->settled_effect == EFFECT_NONE && entry->late.effect != EFFECT_DONE)
+        return NOTE_NO_EFFECT;
+    if (entry->settled_effect == EFFECT_UNKNOWN)
+        return NOTE_DEALT_WITH;
+
     /* If an attempt of dropped work is in doubt, that attempt has an entry of its own. */
     if (entry->cause == LISTED_DROPPED || (entry->is_interrupted && WF_MUTANT(LOSS_NOTED)))
         return NOTE_NO_EFFECT;

@@ -18,7 +18,8 @@ enum note {
     NOTE_HARMLESS,
     NOTE_NO_EFFECT,
     NOTE_COMPENSATED,
-    NOTE_HANDLED, /* unless the run may have raised the error again */
+    NOTE_HANDLED,    /* unless the run may have raised the error again */
+    NOTE_DEALT_WITH, /* its function has declared that, however the run ends */
 };
 
 /* Applies the rule to an entry that does not stand for a child. */

@@ -17,6 +17,7 @@
 
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "proto/messages/remote_messages.h"
 #include "proto/value/code_step.h"
 #include "workflow/definition/definition.h"
@@ -34,8 +35,7 @@ static bool is_transport_error(const struct problem *problem)
            problem_is(problem->type, PROBLEM_OUTCOME_UNKNOWN);
 }
 
-/* Returns whether the error implies that the handler succeeded, and only its result was lost. */
-static bool is_result_error(const struct problem *problem)
+bool wf_problem_is_of_result(const struct problem *problem)
 {
     const bool is_too_large = problem_is(problem->type, PROBLEM_QUOTA) &&
                               problem->status == pawl_error_http(PAWL_E_QUOTA_PAYLOAD);
@@ -68,7 +68,7 @@ static struct failed_attempt attempt_infer(const struct fault *fault)
         .outcome = is_ambiguous(fault) ? OUTCOME_UNKNOWN : OUTCOME_PRESUMED_NONE,
         .is_retryable = !fault->is_final && (status == 408 || status == 429 || status >= 500),
         .is_inferred = true};
-    if (is_result_error(&fault->problem))
+    if (wf_problem_is_of_result(&fault->problem))
         attempt.outcome = OUTCOME_RESULT_LOST;
     return attempt;
 }
@@ -105,7 +105,7 @@ bool wf_fault_has_effect(const struct msg_fault *reported)
     const struct problem problem = {.type = problem_type_canonical(reported->type),
                                     .status = reported->status,
                                     .title = reported->title};
-    return reported->effect == EFFECT_UNSTATED ? is_result_error(&problem)
+    return reported->effect == EFFECT_UNSTATED ? wf_problem_is_of_result(&problem)
                                                : reported->effect == EFFECT_DONE;
 }
 
@@ -167,11 +167,27 @@ static bool shows_doubt(const struct run *run, const struct step_row *step)
     return !is_untracked_child && !code_is_generated(definition_value(run->definition));
 }
 
+/* Every worker states `done` with an undeliverable result. That says no more than a completion
+ * would, so it does not disprove that the step is a read or is harmless. */
+static bool is_harmless_loss(const struct decide *decide, const struct run *run,
+                             const struct token *token, const struct step_row *step)
+{
+    if (!wf_step_is_harmless(step) || wf_compensated_frames(run, token) > 0 ||
+        !wf_problem_is_of_result(&decide->fault.problem))
+        return false;
+
+    /* A replay gets the recorded error, which has that effect only if the step was unrepeatable. */
+    return run->reliving != NULL ? decide->command->report.fault.effect != EFFECT_DONE
+                                 : decide->context->level >= LEVEL_LOST_RESULTS;
+}
+
 struct failed_attempt wf_attempt_judge(struct decide *decide, const struct run *run,
                                        const struct token *token, struct step_row *step)
 {
     assert(!step->is_child);
-    const struct failed_attempt attempt = attempt_read(decide, run, token, step);
+    struct failed_attempt attempt = attempt_read(decide, run, token, step);
+    if (attempt.outcome == OUTCOME_DONE && is_harmless_loss(decide, run, token, step))
+        attempt.outcome = OUTCOME_RESULT_LOST;
     if (!attempt.is_recorded || !wf_step_records_outcome(step)) {
         step->outcome = OUTCOME_UNRECORDED;
         return attempt;

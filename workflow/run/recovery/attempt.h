@@ -11,6 +11,8 @@ struct failed_attempt {
     bool is_recorded; /* false below cluster version 13, and in the replay of such a history */
 };
 
+/* Returns whether the error implies that the handler succeeded, and only its result was lost. */
+bool wf_problem_is_of_result(const struct problem *problem);
 /* Returns whether the error states or implies that the attempt has taken effect. */
 bool wf_fault_has_effect(const struct msg_fault *reported);
 /* Judges the report of decide->command, whose error is decide->fault. Adds the outcome to the step,

@@ -20,6 +20,7 @@
 
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/timer_rows.h"
@@ -183,7 +184,8 @@ enum pawl_error wf_evidence_keep(struct decide *decide, struct run *run, const s
         return PAWL_OK;
     TRY(sole_effect_keep(decide, run, entry));
     if (entry->nature == NATURE_MAY_FAIL && report->outcome == REPORT_FAILED &&
-        report->fault.effect == EFFECT_DONE)
+        report->fault.effect == EFFECT_DONE &&
+        !(wf_problem_is_of_result(error) && decide->context->level >= LEVEL_LOST_RESULTS))
         wf_unknown_write_set(run, entry);
 
     struct late_report late = {.effect = (uint8_t)proven_effect(report, step, entry),

@@ -7,7 +7,8 @@
  * 2. A child that completes passes on what it has caught, and so does a run that continues.
  * 3. A record only points to the work. The list of unknown outcomes of the run that owns the work
  *    says whether it is still in doubt. An operator's `done` removes it from that list, so that
- *    run's record keeps the statement.
+ *    run's record keeps the statement. A function's own settlement deletes the record
+ *    (reports/own_settlement.h).
  * 4. A replay records nothing, because its history shows where the run has stopped.
  *
  * For example, a payment times out, and the `catch` calls a second bank. The record of the payment

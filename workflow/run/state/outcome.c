@@ -45,6 +45,11 @@ bool wf_step_has_outcome(const struct step_row *step)
     return wf_step_records_outcome(step) && !step->is_undo;
 }
 
+bool wf_step_is_harmless(const struct step_row *step)
+{
+    return step->nature != NATURE_WRITE && !step->has_compensation && !step->is_at_most_once;
+}
+
 enum work_outcome wf_step_outcome(const struct step_row *step)
 {
     const bool is_unreported =

@@ -41,6 +41,8 @@ bool wf_step_records_outcome(const struct step_row *step);
 /* The same, but also false for a compensation. Its outcome decides only its repairs, because it is
  * neither listed nor compensated. */
 bool wf_step_has_outcome(const struct step_row *step);
+/* Returns whether the step is a read, or counts as harmless. */
+bool wf_step_is_harmless(const struct step_row *step);
 /* Returns whether the current decision has assigned the step. No worker has seen that attempt, and
  * the decision can still take it back. */
 bool wf_attempt_is_unseen(const struct decide *decide, const struct step_row *step);

@@ -281,8 +281,21 @@ enum pawl_error wf_unknown_attempt_note(struct decide *decide, struct run *run,
 
 void wf_unknown_report_set(struct run *run, struct unknown_step *entry, struct late_report late)
 {
+    entry_uncount(run, entry);
     entry->late = late;
-    run->unknowns->is_changed = true;
+    entry_count(run, entry);
+}
+
+void wf_unknown_settle(struct run *run, struct unknown_step *entry, enum step_effect effect)
+{
+    assert(effect == EFFECT_NONE || effect == EFFECT_UNKNOWN);
+
+    entry_uncount(run, entry);
+    entry->settled_effect = (uint8_t)effect;
+    entry->is_handled = false;
+    if (effect == EFFECT_NONE) /* its compensation is discarded */
+        entry->covered_by = bytes_of(NULL, 0);
+    entry_count(run, entry);
 }
 
 void wf_unknown_effect_set(struct run *run, struct unknown_step *entry, enum step_effect effect)

@@ -31,6 +31,8 @@ MUST_USE enum pawl_error wf_unknown_find(struct decide *decide, struct run *run,
 MUST_USE enum pawl_error wf_unknown_attempt_note(struct decide *decide, struct run *run,
                                                  struct unknown_step *entry, uint32_t number);
 void wf_unknown_report_set(struct run *run, struct unknown_step *entry, struct late_report late);
+/* Records that the function has ruled out the entry's effect, or has dealt with the doubt. */
+void wf_unknown_settle(struct run *run, struct unknown_step *entry, enum step_effect effect);
 /* Records what the only doubtful attempt of the entry has reported. */
 void wf_unknown_effect_set(struct run *run, struct unknown_step *entry, enum step_effect effect);
 /* Records that the effect of the entry's step matters after all. */

@@ -65,6 +65,8 @@ enum member {
     MEMBER_ATTEMPT_TIMEOUT,
     MEMBER_DATA,
     MEMBER_DATA_OMITTED,
+    MEMBER_EFFECT,
+    MEMBER_UNDELIVERABLE,
     MEMBER_COUNT,
 };
 
@@ -104,6 +106,8 @@ static const struct {
     [MEMBER_ATTEMPT_TIMEOUT] = {BYTES_INITIAL("attemptTimeoutMs"), VALUE_INTEGER},
     [MEMBER_DATA] = {BYTES_INITIAL("data"), VALUE_NULL},
     [MEMBER_DATA_OMITTED] = {BYTES_INITIAL("dataOmitted"), VALUE_BOOL},
+    [MEMBER_EFFECT] = {BYTES_INITIAL("effect"), VALUE_STRING},
+    [MEMBER_UNDELIVERABLE] = {BYTES_INITIAL("undeliverable"), VALUE_STRING},
 };
 
 #define HAS(name) (UINT64_C(1) << MEMBER_##name)
@@ -134,10 +138,12 @@ static const struct command_rule {
     [COMMAND_CANCEL] = {"cancel", 0, HAS(ID), HAS(SOURCE)},
     [COMMAND_COMMIT] = {"commit", 0, 0, HAS(SOURCE)},
     [COMMAND_ATTRIBUTES] = {"attributes", 0, HAS(VALUES), HAS(SOURCE)},
+    [COMMAND_SETTLE] = {"settle", 0, HAS(OPERATION) | HAS(EFFECT), HAS(SOURCE)},
     [COMMAND_REPLY] = {"reply", 0, HAS(SIGNAL), HAS(SOURCE) | HAS(VALUE)},
     [COMMAND_REJECT] = {"reject", 0, HAS(SIGNAL) | HAS(MESSAGE),
                         HAS(SOURCE) | HAS(DATA) | HAS(DATA_OMITTED)},
-    [COMMAND_RETURN] = {"return", 0, 0, HAS(SOURCE) | HAS(VALUE) | HAS(LOSERS) | HAS(UNREAD)},
+    [COMMAND_RETURN] = {"return", 0, 0,
+                        HAS(SOURCE) | HAS(VALUE) | HAS(UNDELIVERABLE) | HAS(LOSERS) | HAS(UNREAD)},
     [COMMAND_FAIL] = {"fail", 0, 0, HAS(SOURCE) | HAS(ERROR)},
     [COMMAND_CONTINUE] = {"continue", 0, 0, HAS(SOURCE) | HAS(VALUE) | HAS(UNREAD)},
 };
@@ -563,6 +569,26 @@ static enum pawl_error answer_read(struct decide *decide, const struct members *
     return PAWL_OK;
 }
 
+static enum pawl_error settlement_read(struct decide *decide, const struct run *run,
+                                       const struct members *members, struct code_command *command)
+{
+    int64_t id = 0;
+    (void)value_integer(members->of[MEMBER_OPERATION], &id);
+    if (decide->context->level < LEVEL_OWN_SETTLEMENTS)
+        return code_turn_reject(decide,
+                                "'settle' needs cluster version %d; finish the upgrade, and retry",
+                                LEVEL_OWN_SETTLEMENTS);
+    if (id < 1 || id > run_code(&run->row)->operation_last)
+        return code_turn_reject(decide, "'operation' must be the ID of an earlier step");
+
+    command->settled_id = (uint32_t)id;
+    command->effect = step_effect_parse(text_of(members, MEMBER_EFFECT));
+    if (command->effect != EFFECT_UNSTATED)
+        return PAWL_OK;
+    return code_turn_reject(decide, "the effect must be 'done', 'none' or 'unknown', not '%.*s'",
+                            TEXT_OF(text_of(members, MEMBER_EFFECT)));
+}
+
 static enum pawl_error own_read(struct decide *decide, const struct run *run,
                                 const struct members *members, struct code_command *command)
 {
@@ -589,6 +615,8 @@ static enum pawl_error own_read(struct decide *decide, const struct run *run,
     case COMMAND_ATTRIBUTES:
         command->value = members->of[MEMBER_VALUES];
         return PAWL_OK;
+    case COMMAND_SETTLE:
+        return settlement_read(decide, run, members, command);
     case COMMAND_REPLY:
     case COMMAND_REJECT:
         return answer_read(decide, members, command);
@@ -598,6 +626,8 @@ static enum pawl_error own_read(struct decide *decide, const struct run *run,
         return PAWL_OK;
     case COMMAND_RETURN:
     case COMMAND_CONTINUE:
+        command->undeliverable =
+            utf8_cut(text_of(members, MEMBER_UNDELIVERABLE), CONTROL_TEXT_BYTES_MAX);
         command->losers = members->of[MEMBER_LOSERS];
         command->unread = utf8_cut(text_of(members, MEMBER_UNREAD), NAME_BYTES_MAX);
         return PAWL_OK;

@@ -20,6 +20,7 @@ enum code_command_kind {
     COMMAND_CANCEL,
     COMMAND_COMMIT,
     COMMAND_ATTRIBUTES,
+    COMMAND_SETTLE,
     COMMAND_REPLY,
     COMMAND_REJECT,
     /* These end the function. */
@@ -39,6 +40,10 @@ struct code_command {
     struct bytes losers;    /* of a return: an array of IDs, or empty */
     struct bytes unread;    /* of a return or continue: the name of work that failed unnoticed */
     struct error_data data; /* of a reject */
+
+    struct bytes undeliverable; /* of a return: why it has no output; usually empty */
+    uint32_t settled_id;        /* of a settle: the operation, and what it has done */
+    enum step_effect effect;
 };
 
 /* Rejects the turn as invalid: the report is decided again without it. Returns PAWL_E_INVALID. */

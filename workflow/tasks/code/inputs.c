@@ -29,7 +29,7 @@ struct input {
     uint32_t id;    /* of its operation */
     uint32_t value; /* of a signal: the whole event */
     uint64_t at_us;
-    bool may_fail, is_of_child; /* of its operation */
+    enum tolerance tolerance; /* of its operation */
 };
 
 enum pawl_error code_turn_outdate(struct decide *decide)
@@ -44,14 +44,12 @@ static struct input start_input(const struct run *run)
     return (struct input){INPUT_START, .value = function->input, .at_us = function->started_us};
 }
 
-static struct input outcome_input(const struct code_operation *operation)
+static struct input outcome_input(const struct decide *decide, const struct run *run,
+                                  const struct code_operation *operation)
 {
     return (struct input){operation->state == OPERATION_FAILED ? INPUT_ERROR : INPUT_RESULT,
-                          operation->id,
-                          operation->outcome,
-                          operation->ended_us,
-                          operation->may_fail,
-                          operation->task == CODE_CHILD};
+                          operation->id, operation->outcome, operation->ended_us,
+                          code_tolerance(decide, run, operation)};
 }
 
 static struct input signal_input(const struct pending_event *arrival)
@@ -103,8 +101,8 @@ static void input_pack(const struct run *run, const struct input *input, struct 
         pack_text(out, input->kind == INPUT_ERROR ? "error" : "value");
         pack_value(out, value);
     }
-    if (input->kind == INPUT_ERROR && input->may_fail)
-        pack_optional_flag(out, "mayFail", code_error_may_fail(value, input->is_of_child));
+    if (input->kind == INPUT_ERROR)
+        pack_optional_flag(out, "mayFail", code_error_may_fail(value, input->tolerance));
     counted_close(members);
 }
 
@@ -177,7 +175,7 @@ static enum pawl_error inputs_find(struct decide *decide, struct run *run, struc
     for (size_t i = 0; i < code->operations.count; i++)
         if (operations[i].state >= OPERATION_COMPLETED &&
             (code->cancelled_us == 0 || precedes_cancel(code, &operations[i])))
-            input_add(inputs, outcome_input(&operations[i]));
+            input_add(inputs, outcome_input(decide, run, &operations[i]));
     if (code->cancelled_us != 0)
         inputs->all[inputs->count++] = (struct input){INPUT_CANCEL, .at_us = code->cancelled_us};
     return signals_find(decide, run, inputs);
@@ -249,10 +247,10 @@ static enum pawl_error outcome_take(struct decide *decide, struct run *run, stru
     TRY(wf_page_in_operation(decide, run, (uint32_t)id));
     struct code_operation *operation = operation_find(code, (uint32_t)id);
     if (operation == NULL || operation->state < OPERATION_COMPLETED ||
-        outcome_input(operation).kind != input->kind)
+        outcome_input(decide, run, operation).kind != input->kind)
         return code_turn_outdate(decide);
 
-    *input = outcome_input(operation);
+    *input = outcome_input(decide, run, operation);
     run->has_slept |= operation->task == CODE_SLEEP;
     code_operation_remove(code, operation);
     return input->kind == INPUT_ERROR ? wf_caught_operation(decide, run, (uint32_t)id) : PAWL_OK;

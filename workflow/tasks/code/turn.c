@@ -18,12 +18,14 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/paging/page_in.h"
 #include "workflow/run/repair/arguments.h"
+#include "workflow/run/reports/own_settlement.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/admission.h"
 #include "workflow/tasks/code/code.h"
 #include "workflow/tasks/code/dropped_work.h"
 #include "workflow/tasks/code/inputs.h"
 #include "workflow/tasks/code/lanes.h"
+#include "workflow/tasks/code/may_fail.h"
 #include "workflow/tasks/code/misdelivery.h"
 #include "workflow/tasks/code/omissions.h"
 #include "workflow/tasks/code/tasks.h"
@@ -208,14 +210,41 @@ static enum pawl_error ending_ask(struct decide *decide, struct run *run, enum c
                                    : wf_value_add(decide, run, value, &code->ending_value);
 }
 
-static enum pawl_error command_apply(struct decide *decide, struct run *run, struct bytes event,
+static enum pawl_error return_apply(struct decide *decide, struct run *run,
+                                    const struct code_command *command)
+{
+    struct bytes error;
+    if (command->undeliverable.size > 0) {
+        TRY(code_output_error_make(decide, run, command->undeliverable, &error));
+        return ending_ask(decide, run, ENDING_FAIL, error);
+    }
+
+    TRY(code_losers_list(decide, run, command->losers));
+    TRY(code_unread_list(decide, run, command->unread));
+    return ending_ask(decide, run, ENDING_RETURN, command->value);
+}
+
+/* An error that no turn has consumed can still become an incident, whose retry repeats the step. */
+static enum pawl_error settlement_apply(struct decide *decide, struct run *run,
+                                        const struct code_command *command)
+{
+    TRY(wf_page_in_operation(decide, run, command->settled_id));
+    if (operation_find(run_code(&run->row), command->settled_id) != NULL)
+        return code_turn_reject(decide, "a step can be settled only after its error has arrived");
+    return wf_operation_settle(decide, run, command->settled_id, command->effect);
+}
+
+/* Replaces `event` if the turn is to record another one. */
+static enum pawl_error command_apply(struct decide *decide, struct run *run, struct bytes *event,
                                      size_t offset, struct postponed *postponed)
 {
     const struct task *function = run->definition->tasks[CODE_FUNCTION];
     struct code_command command;
-    TRY(code_command_read(decide, run, event, &command));
-    if (run->reliving == NULL)
+    TRY(code_command_read(decide, run, *event, &command));
+    if (run->reliving == NULL) {
+        TRY(code_output_admit(decide, run, &command, event));
         TRY(code_command_permit(decide, run, &command));
+    }
     postponed->unread = command.unread; /* only the last command can have it */
 
     switch (command.kind) {
@@ -235,15 +264,15 @@ static enum pawl_error command_apply(struct decide *decide, struct run *run, str
         return wf_undos_commit(decide, run, run->tokens, function);
     case COMMAND_ATTRIBUTES:
         return attributes_change(decide, run, command.value);
+    case COMMAND_SETTLE:
+        return settlement_apply(decide, run, &command);
     case COMMAND_REPLY:
         return wf_reply_answer(decide, run, run->tokens, command.signal, command.value);
     case COMMAND_REJECT:
         return wf_reply_refuse(decide, run, function->pointer, command.signal, command.value,
                                command.data);
     case COMMAND_RETURN:
-        TRY(code_losers_list(decide, run, command.losers));
-        TRY(code_unread_list(decide, run, command.unread));
-        return ending_ask(decide, run, ENDING_RETURN, command.value);
+        return return_apply(decide, run, &command);
     case COMMAND_FAIL:
         return ending_ask(decide, run, ENDING_FAIL, command.value);
     case COMMAND_CONTINUE:
@@ -283,7 +312,7 @@ static enum pawl_error events_apply(struct decide *decide, struct run *run, cons
         if (++command_count > TURN_COMMANDS_MAX)
             return code_turn_reject(decide, "a turn can have at most %d commands",
                                     TURN_COMMANDS_MAX);
-        TRY(command_apply(decide, run, event, offset, postponed));
+        TRY(command_apply(decide, run, &event, offset, postponed));
         pack_value(decide->scratch, event);
     }
     return PAWL_OK;
