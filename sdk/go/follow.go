@@ -26,6 +26,8 @@ type FollowTokenOptions struct {
 	TTL time.Duration
 	// Progress lets the token also show the progress of steps.
 	Progress bool
+	// Children lets the token also show the chunks of awaited descendants.
+	Children bool
 
 	_ struct{}
 }
@@ -37,6 +39,9 @@ func (w *Workflow) FollowToken(
 	body := map[string]any{"progress": options.Progress}
 	if options.TTL != 0 {
 		body["ttlMs"] = options.TTL.Milliseconds()
+	}
+	if options.Children {
+		body["children"] = true
 	}
 	if w.Run != "" {
 		body["run"] = w.Run
@@ -53,13 +58,24 @@ func (w *Workflow) FollowToken(
 // returns nil after the result, or the first error of visit. It reconnects through an outage of any
 // length, and misses and repeats no chunk.
 func (w *Workflow) Follow(ctx context.Context, visit func(api.FollowEvent) error) error {
+	return w.follow(ctx, "", visit)
+}
+
+// FollowWithChildren is [Workflow.Follow] with the progress and the chunks of awaited descendants.
+func (w *Workflow) FollowWithChildren(ctx context.Context, visit func(api.FollowEvent) error) error {
+	return w.follow(ctx, "true", visit)
+}
+
+func (w *Workflow) follow(
+	ctx context.Context, children string, visit func(api.FollowEvent) error,
+) error {
 	request := (&Workflow{ID: w.ID, Run: w.Run}).call("follow", http.MethodGet, "/follow")
 	f := follower{visit: visit}
 	var pace pacer
 
 	for !f.isFinished {
 		pace.pause(ctx)
-		request.query = queryOf("after", f.cursor)
+		request.query = queryOf("after", f.cursor, "children", children)
 		body, err := do[eventBody](ctx, w.client, request)
 		if err != nil {
 			return err

@@ -18,8 +18,13 @@ var encodeOptions = jsonv2.JoinOptions(json.DefaultOptionsV1(), jsontext.AllowIn
 
 // encode is json.Marshal, but does not replace invalid UTF-8 with U+FFFD, and rejects a number that
 // pawl would round.
-func encode(value any) ([]byte, error) {
-	text, err := jsonv2.Marshal(value, encodeOptions)
+func encode(value any) ([]byte, error) { return encodeWith(value, encodeOptions) }
+
+// encodeRepaired is encode for a value that is only displayed: invalid UTF-8 becomes U+FFFD.
+func encodeRepaired(value any) ([]byte, error) { return encodeWith(value, json.DefaultOptionsV1()) }
+
+func encodeWith(value any, options jsonv2.Options) ([]byte, error) {
+	text, err := jsonv2.Marshal(value, options)
 	if err != nil {
 		// Only a second attempt shows whether the stricter option was the cause.
 		if _, err := json.Marshal(value); err != nil {

@@ -40,6 +40,7 @@ type reporter struct {
 	due      time.Time
 	sequence int64
 	chunks   []json.RawMessage // only in a test
+	cut      string            // the start of the character in which its last text has ended
 
 	stream      atomic.Pointer[stream] // nil until the first chunk
 	hasReturned atomic.Bool

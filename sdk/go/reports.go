@@ -116,6 +116,11 @@ func (s *session) sendReports(ctx context.Context, batch []*task) ([]*task, *Err
 		s.noteReportFailure(ctx, batch, failure)
 		return batch, failure
 	}
+	for i, t := range batch {
+		if result := response.Results[i]; result.Code == "OK" && result.Detail != "" {
+			s.logFailure(t, undeliverable(result.Detail))
+		}
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var again []*task

@@ -99,6 +99,7 @@ func (a *assignment) scanMember(s *scanner, name []byte) {
 type reportResult struct {
 	Fence     string `json:"fence"`
 	Code      string `json:"code"`
+	Detail    string `json:"detail"`
 	Retryable bool   `json:"retryable"`
 	Turn      string `json:"turn"`
 }
@@ -131,6 +132,8 @@ func (r *reportsResponse) scan(s *scanner) {
 					result.Fence = s.string()
 				case "code":
 					result.Code = s.string()
+				case "detail":
+					result.Detail = s.string()
 				case "turn":
 					result.Turn = s.string()
 				case "retryable":

@@ -3,14 +3,11 @@ package pawl
 import (
 	"context"
 	"encoding/json"
-	"fmt"
-	"strings"
 	"sync"
 	"time"
 )
 
 const (
-	chunkBytesMax       = 64 << 10
 	keptChunkBytesMax   = 1 << 20
 	streamRequestBytes  = 192 << 10 // the last chunk of a request can exceed this
 	streamQuietInterval = time.Second
@@ -19,27 +16,21 @@ const (
 )
 
 // Stream sends a string or another JSON value to the followers of the workflow. It does not block,
-// and fails only if the chunk cannot be serialised or exceeds 64 KiB of JSON. Pass whole characters,
-// because invalid UTF-8 becomes U+FFFD.
+// and fails only if the chunk cannot be serialised. A string can end inside a character, which the
+// next one completes. Beyond 64 KiB of JSON, a string is split, and followers get a gap for any other
+// value.
 func (s StepInfo) Stream(chunk any) error {
-	if text, isText := chunk.(string); isText {
-		chunk = strings.ToValidUTF8(text, "\uFFFD")
-	}
-
-	text, err := encode(chunk)
+	texts, err := s.reporter.encodeChunk(chunk)
 	if err != nil {
 		return invalidBecause("the chunk cannot be serialised", err)
 	}
-	if len(text) > chunkBytesMax {
-		const format = "the chunk has %d bytes as JSON; the limit is %d; split it"
-		message := fmt.Sprintf(format, len(text), chunkBytesMax)
-		return &Error{Code: "LIMIT", Message: message, Outcome: OutcomeNone}
-	}
 
-	if r := s.reporter; r != nil && r.session != nil {
-		r.session.streams.append(s.Fence, r, text)
-	} else {
-		r.change(func(*Reported) { r.chunks = append(r.chunks, text) })
+	for _, text := range texts {
+		if r := s.reporter; r != nil && r.session != nil {
+			r.session.streams.append(s.Fence, r, text)
+		} else {
+			r.change(func(*Reported) { r.chunks = append(r.chunks, text) })
+		}
 	}
 	return nil
 }

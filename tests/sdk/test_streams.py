@@ -17,21 +17,26 @@ from stub import Stub
 # More than one request can carry, and text that looks like the framing of an event.
 CHUNKS = ['Grüße 🎉', '\n\ndata: <b>\r\u2028\0', '', {'row': 2**53 + 1}, [None], 7,
           *(letter * 30_000 for letter in 'abcdefghij')]
-FIRST_HALF = [*CHUNKS, 'LIMIT']
+FIRST_HALF = [*CHUNKS, 'é' * 35_000, '🎉!', {'cut': '\ufffd'}]
 ALL = [*FIRST_HALF, *CHUNKS]
 
 
 class Follower:
-    def __init__(self, test, client, workflow, name):
+    def __init__(self, test, client, workflow, name, **options):
         self.path = pathlib.Path(test.write(f'{name}.events', ''))
-        self.pending = client.send('follow', workflowId=workflow, path=str(self.path))
+        self.pending = client.send('follow', workflowId=workflow, path=str(self.path), **options)
 
     def events(self, name=None):
         lines = self.path.read_bytes().split(b'\n')[:-1]
         return [event for event in map(json.loads, lines) if name in (None, event['event'])]
 
     def chunks(self):
-        return [event['data'] for event in self.events('chunk')]
+        """Joins the pieces of the text that was too large."""
+        chunks = []
+        for data in (event['data'] for event in self.events('chunk')):
+            is_piece = chunks and all(str(each).startswith('é') for each in (chunks[-1], data))
+            chunks.append(chunks.pop() + data if is_piece else data)
+        return chunks
 
     def wait_for_first_half(self):
         wait_until(f'the chunks in {self.path.name}', lambda: self.chunks() == FIRST_HALF)
@@ -39,6 +44,7 @@ class Follower:
     def check_end(self, status):
         self.pending.value()
         assert self.chunks() == ALL and len(self.events('attempt')) == 1
+        assert [event['missed'] for event in self.events('gap')] == [1]
         assert [event['complete'] for event in self.events('attempt-end')] == [True]
         assert (self.events()[-1]['event'], self.events()[-1]['status']) == ('result', status)
 
@@ -105,6 +111,26 @@ def test_a_failed_step_streams_to_its_end(test, sdk):
     page = httpx.get(sdk.environment['PAWL_URL'].split(',')[0] + issued['path'], trust_env=False)
     assert page.status_code == 200
     assert own in page.text, 'the token shows another run with that workflow ID'
+
+
+@pytest.mark.shared
+def test_a_follower_and_a_token_get_the_chunks_of_a_child(test, sdk):
+    client = sdk.client()
+    child = {'namespace': client.namespace, 'name': 'stream', 'version': '1.0.0'}
+    client.deploy_task('stream')
+    client.deploy_task('parent', run={'workflow': child})
+    client.start('parent', 'w', {'value': CHUNKS, 'until': test.path('release')})
+    sdk.worker()
+    follower = Follower(test, client, 'w', 'follower', children=True)
+    follower.wait_for_first_half()
+
+    issued = client.call('followToken', workflowId='w', count=600_000, children=True)
+    url = sdk.environment['PAWL_URL'].split(',')[0] + issued['path']
+    with httpx.stream('GET', url, trust_env=False, timeout=120) as page:
+        assert any('Grüße' in line for line in page.iter_lines())
+
+    test.write('release', '')
+    follower.check_end('completed')
 
 
 @pytest.mark.shared

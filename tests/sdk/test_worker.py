@@ -54,6 +54,9 @@ def test_results_and_errors(sdk):
         assert (problem.get('title') == 'Undeliverable result') == (
             workflow in ('nan', 'huge', 'over-the-limit')), workflow
 
+    wait_until('the worker to log what the cluster has rejected',
+               lambda: 'more than 1048576 bytes' in worker.log())
+
     for workflow, attempts in (('retried', [1, 2, 3]), ('final', [1])):
         assert DECLINED.items() <= client.result(workflow).items()
         assert [line['attempt'] for line in sdk.begins(workflow)] == attempts

@@ -393,7 +393,7 @@ type FollowEvent struct {
 	Event string `json:"event"`
 	// The number of the chunk, from 0.
 	Index int64 `json:"index,omitempty"`
-	// How many chunks are no longer kept.
+	// How many chunks are missing.
 	Missed int64 `json:"missed,omitempty"`
 	// The name of its step.
 	Name string `json:"name,omitempty"`
@@ -414,6 +414,8 @@ type FollowEvent struct {
 	Succeeded bool `json:"succeeded,omitempty"`
 	// The type of its step.
 	Type string `json:"type,omitempty"`
+	// The descendant to which an "attempt" belongs.
+	WorkflowID string `json:"workflowId,omitempty"`
 }
 
 // FollowToken is a schema of the HTTP API.

@@ -95,6 +95,14 @@ func (ctx *Context) Commit() {
 	}
 }
 
+// Settle states what the step of a [*StepFailedError] has done, so that no operator has to.
+// [pawl.EffectUnknown] declares that the function has dealt with the doubt.
+func (ctx *Context) Settle(err error, effect pawl.Effect) {
+	if ctx.execution.Enter() == nil {
+		ctx.execution.Settle(err, string(effect))
+	}
+}
+
 // Expose publishes up to 16 KiB of state, which clients read with [State]. The worker calls read
 // whenever the function waits, and at its end.
 func (ctx *Context) Expose(read func() any) {

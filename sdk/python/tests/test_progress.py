@@ -19,11 +19,11 @@ def test_a_test_step_records_what_its_handler_reports():
 
 def test_a_test_step_records_its_chunks():
     step = make_step({})
-    for chunk in ("a\ud800", {"row": 1}, None):
+    for chunk in ("a\udc00", {"row": 1}, None, ["x" * 65535]):
         step.stream(chunk)
-    with pytest.raises(pawl.PawlError, match="65537 bytes as JSON; the limit is 65536"):
-        step.stream("x" * 65535)
-    assert reported(step).chunks == ("a\ufffd", {"row": 1}, None)
+    with pytest.raises(pawl.PawlError, match="cannot be serialised"):
+        step.stream(object())
+    assert reported(step).chunks == ("a\ufffd", {"row": 1}, None, {"pawl.omitted": True})
 
 
 def test_a_sandbox_shows_the_chunks_of_declared_and_inline_steps():

@@ -19,7 +19,7 @@ export {
 } from './errors.js';
 export type { Feed, FeedOptions } from './feed.js';
 export type { FileReference, UploadOptions } from './files.js';
-export type { FollowTokenOptions } from './following.js';
+export type { FollowOptions, FollowTokenOptions } from './following.js';
 export { parse as parseJson, stringify as stringifyJson } from './json.js';
 export type { ScheduleHandle, ScheduleSettings } from './schedule.js';
 export type { TokenFunction } from './token.js';

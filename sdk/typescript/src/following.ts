@@ -16,6 +16,13 @@ export interface FollowTokenOptions extends WriteOptions {
   ttlMs?: Duration | undefined;
   /** Whether the token also shows the progress of steps. */
   progress?: boolean | undefined;
+  /** Whether the token also shows the chunks of awaited descendants. */
+  children?: boolean | undefined;
+}
+
+export interface FollowOptions extends ReadOptions {
+  /** Whether the events include the progress and the chunks of awaited descendants. */
+  children?: boolean | undefined;
 }
 
 type Fields = Partial<Record<string, string>>;
@@ -67,7 +74,7 @@ function check(problem: Problem & { code: string }): void {
 export async function* follow(
   caller: Caller,
   path: string,
-  { signal }: ReadOptions,
+  { signal, children }: FollowOptions,
 ): AsyncGenerator<Schemas['FollowEvent'], void> {
   const pacer = new Pacer();
   let after: string | undefined;
@@ -77,7 +84,7 @@ export async function* follow(
     await pacer.pause(signal);
     const body = await caller.call<EventBody>(FOLLOW, path, {
       signal,
-      query: { after },
+      query: { after, children: children || undefined },
       persistent,
     });
 

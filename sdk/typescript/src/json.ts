@@ -10,6 +10,10 @@ const SourceJson = JSON as unknown as {
 const LONG_NUMBER = /(?:^|[\s:,[])-?(?:9|\d\d)\d{15}/;
 const PLAIN_DEPTH_MAX = 32;
 const LONE_SURROGATE = /\p{Surrogate}/u;
+// `JSON.stringify` escapes only the surrogates that are alone.
+const ESCAPED_SURROGATE = /\\\\|(\\ud[89a-f][\da-f]{2})/g;
+
+type ErrorKind = new (message: string) => TypeError;
 
 function revive(_: string, value: unknown, context: { source: string }): unknown {
   const isUnsafe = typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
@@ -41,14 +45,19 @@ function replacement(holder: Record<string, unknown>, key: string, value: object
   }
 }
 
-function unrepresentable(what: string, key: string): TypeError {
-  return new TypeError(`JSON cannot represent ${what}${key && ` (at "${key}")`}`);
+/** A string has half of a character, as after a `slice` inside an emoji. */
+export class CutTextError extends TypeError {}
+
+function unrepresentable(what: string, key: string, Kind = TypeError as ErrorKind): TypeError {
+  return new Kind(`JSON cannot represent ${what}${key && ` (at "${key}")`}`);
+}
+
+function isCut(value: unknown): boolean {
+  return typeof value === 'string' && LONE_SURROGATE.test(value);
 }
 
 function objection(value: unknown): string | undefined {
   switch (typeof value) {
-    case 'string':
-      return LONE_SURROGATE.test(value) ? 'a string with a lone surrogate' : undefined;
     case 'number':
       return Number.isFinite(value) ? undefined : String(value);
     case 'bigint':
@@ -82,14 +91,26 @@ function isPlain(value: unknown, depth: number): boolean {
 
 /** Like `JSON.stringify`, but a `bigint` is a number, bytes are base64 and `undefined` is `null`. */
 export function stringify(root: unknown): string {
+  return write(root, false);
+}
+
+/** The same for a value that is only displayed: half of a character becomes U+FFFD. */
+export function stringifyRepaired(root: unknown): string {
+  return write(root, true).replace(ESCAPED_SURROGATE, (all, half) => (half ? '\uFFFD' : all));
+}
+
+function write(root: unknown, allowsCuts: boolean): string {
   if (isPlain(root, 0)) {
     const plain = JSON.stringify(root ?? null); // much faster without a replacer
     if (!plain.includes('\\ud')) return plain; // the escape of a lone surrogate
   }
   function replace(this: Record<string, unknown>, key: string, given: unknown): unknown {
     const value = typeof given === 'object' ? replacement(this, key, given) : given;
-    const found = objection(value) ?? objection(key);
+    const found = objection(value);
     if (found) throw unrepresentable(found, key);
+    if (!allowsCuts && (isCut(value) || isCut(key))) {
+      throw unrepresentable('a string with a lone surrogate', key, CutTextError);
+    }
     return typeof value === 'bigint' ? SourceJson.rawJSON(String(value)) : value;
   }
   return JSON.stringify(root ?? null, replace);

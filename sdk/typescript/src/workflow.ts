@@ -12,7 +12,7 @@ import { segment } from './connection.js';
 import { type Duration, toMs } from './duration.js';
 import { invalid, PawlError, RejectedError } from './errors.js';
 import { explained } from './explanation.js';
-import { follow, type FollowTokenOptions } from './following.js';
+import { follow, type FollowOptions, type FollowTokenOptions } from './following.js';
 import { Pacer } from './pacer.js';
 import { type Check, checkedOutput } from './shapes.js';
 import type { Definition, Fixed, Message } from './typed.js';
@@ -200,15 +200,15 @@ export class WorkflowHandle<Output = unknown> {
    * Iterates over the status, the state, the steps' progress and chunks, and the result. The
    * iteration reconnects through an outage of any length, and misses and repeats no chunk.
    */
-  follow(options: ReadOptions = {}): AsyncGenerator<Schemas['FollowEvent'], void> {
+  follow(options: FollowOptions = {}): AsyncGenerator<Schemas['FollowEvent'], void> {
     return follow(this.#caller, `${this.#resultPath}/follow`, options);
   }
 
   /** Issues a token with which a browser can follow this workflow, and do nothing else. */
   async followToken(options: FollowTokenOptions = {}): Promise<Schemas['FollowToken']> {
-    const { ttlMs, progress, ...call } = options;
+    const { ttlMs, progress, children, ...call } = options;
     const path = `workflows/${segment(this.id)}/follow-tokens`;
-    const body = { ttlMs: toMs(ttlMs), progress, run: this.run };
+    const body = { ttlMs: toMs(ttlMs), progress, children: children || undefined, run: this.run };
     return this.#caller.call(FOLLOW_TOKEN, path, { ...call, body });
   }
 

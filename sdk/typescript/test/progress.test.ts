@@ -16,9 +16,14 @@ test('a test step records what its handler reports', async () => {
 
 test('a test step records its chunks', () => {
   const step = makeStep({});
-  for (const chunk of ['🎉\uD83C', { row: 1 }, null]) step.stream(chunk);
-  expect(() => step.stream('x'.repeat(65535))).toThrow('65537 bytes as JSON; the limit is 65536');
-  expect(step.reported.chunks).toEqual(['🎉\uFFFD', { row: 1 }, null]);
+  for (const chunk of ['\\ud83c\uDF89', { row: 1 }, null, ['x'.repeat(65535)]]) step.stream(chunk);
+  expect(() => step.stream(NaN)).toThrow('cannot be serialised');
+  expect(step.reported.chunks).toEqual([
+    '\\ud83c\uFFFD',
+    { row: 1 },
+    null,
+    { 'pawl.omitted': true },
+  ]);
 });
 
 test('a sandbox shows the chunks of an inline step', async () => {

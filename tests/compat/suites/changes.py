@@ -50,6 +50,11 @@ CHANGES: tuple[Change, ...] = (
                            'crash-python', 'crash-typescript')
            for ending in ('return', 'continue')},
     }),
+    Change('A large chunk failed its step, and an emoji in two chunks was lost.', {
+        'test_progress::test_a_test_step_records_its_chunks': 'failed',
+        'progress::a test step records its chunks': 'failed',
+        'SandboxTest::aTestSeesTheChunksOfAStep': 'failed',
+    }),
     Change('Inline steps without an input only got a warning, also where they were right.', {
         'test_conformance::test_a_fault_at_every_turn_changes_nothing'
         '[inline-steps-without-inputs-Fault.NONE-python]': 'failed',

@@ -57,6 +57,8 @@ const instructions = {
   compensate: (_, { ctx }) => ctx.compensate(),
   commit: (_, { ctx }) => ctx.commit(),
   note: ({ label }, { notes }) => void notes.push(label),
+  spoil: ({ bytes }, { notes }) =>
+    void notes.push(bytes ? 'x'.repeat(bytes) : 'cut 🎉'.slice(0, 5)),
   log: ({ label }, { ctx }) => ctx.logger.info(label),
   attributes: ({ values }, { ctx }) => ctx.setAttributes(values),
   expose: ({ bytes }, { ctx, notes }) => ctx.expose(() => (bytes ? 'x'.repeat(bytes) : notes)),
@@ -79,6 +81,7 @@ const instructions = {
     } catch (error) {
       if (error instanceof pawl.CancelledError) await run(blocks.cancelled ?? [], frame);
       if (!(error instanceof pawl.StepFailedError && blocks.failed)) throw error;
+      if (blocks.settle) frame.ctx.settle(error, blocks.settle);
       await run(blocks.failed, frame);
     } finally {
       await run(blocks.finally ?? [], frame);

@@ -88,6 +88,9 @@ class Frame:
     def do_note(self, it):
         self.notes.append(it['label'])
 
+    def do_spoil(self, it):
+        self.notes.append('x' * it.get('bytes', 0) or 'cut \ud83c')
+
     def do_log(self, it):
         self.ctx.logger.info(it['label'])
 
@@ -122,9 +125,11 @@ class Frame:
     async def do_try(self, it):
         try:
             await self.run(it['do'])
-        except pawl.StepFailed:
+        except pawl.StepFailed as error:
             if 'failed' not in it:
                 raise
+            if 'settle' in it:
+                self.ctx.settle(error, it['settle'])
             await self.run(it['failed'])
         except asyncio.CancelledError:
             await self.run(it.get('cancelled', []))

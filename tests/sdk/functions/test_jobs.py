@@ -35,6 +35,7 @@ FAILED = 'faulted'
 ENDINGS = {
     'failed-step': ([step('a'), step('bad'), step('b')], (), FAILED, ['a']),
     'unknown-outcome': ([step('unknown')], (), FAILED, ['unknown'] * 3),
+    'undeliverable-result': ([step('huge'), step('b')], (), FAILED, ['huge']),
     'inline-step': ([step('unknown', inline=True)], (), FAILED, ['unknown'] * 3),
     'finally': ([guarded(step('bad'), then=[step('unlock')])], (), FAILED, ['unlock']),
     'branch': ([parallel([step('slow')], [step('bad')])], (), FAILED, None),
@@ -54,7 +55,8 @@ def test_a_job_ends_and_calls_nobody(play, name):
 
     # Work in doubt stays visible.
     assert ('harmless' in run.listed_notes) == any(
-        each in ('unknown', 'stopped slow') for each in run.outcome.effects) or name == 'child'
+        each in ('unknown', 'huge', 'stopped slow') for each in run.outcome.effects
+    ) or name == 'child'
     if name != 'child':  # Its parent only waits for the paused child.
         assert needs_operator(play(*program, client=client, may_fail=False))
 
@@ -69,6 +71,7 @@ def test_a_cancel_at_any_turn_calls_nobody(play):
 @pytest.mark.parametrize('program', [
     [step('bad', compensate=True)], [step('unknown', compensate=True)], [step('bad', commit=True)],
     [step('unknown', commit=True)], [step('done')], [step('bad', pauseOnError=True)], [op('crash')],
+    [step('huge', compensate=True)], [step('huge', commit=True)],
 ], ids=str)
 def test_the_exceptions_and_defects_pause_a_job(play, program):
     run, plain = play(*program), play(*program, may_fail=False)
@@ -100,3 +103,35 @@ def test_the_state_before_an_uncaught_error_is_stored(play, may_fail):
     run = play(op('expose'), guarded(step('bad'), then=[op('note', label='failed')]),
                may_fail=may_fail)
     assert (run.outcome.status, run.outcome.state) == (FAILED if may_fail else 'paused', ['failed'])
+
+
+# The cluster finds the first excess, and the SDK the second.
+@pytest.mark.parametrize(('spoil', 'cause'), [
+    ({}, 'between characters'), ({'bytes': 1_100_000}, 'the limit is 1 MiB'),
+    pytest.param({'bytes': 7_000_000}, 'the limit is 1 MiB', marks=pytest.mark.slow),
+], ids=['cut', 'large', 'huge'])
+def test_an_undeliverable_output_fails_a_job_and_stops_another_function(play, spoil, cause):
+    program = hold('a'), op('spoil', **spoil)
+    job, plain = play(*program), play(*program, may_fail=False)
+    assert (job.outcome.status, job.outcome.effects) == (FAILED, ['hold a', 'undo hold a'])
+    assert job.error['title'] == 'Undeliverable result' and cause in job.error['detail']
+    assert not needs_operator(job)
+
+    assert (plain.outcome.status, plain.outcome.effects) == ('paused', ['hold a'])
+    assert cause in str(plain.incidents)
+
+
+def test_a_cut_character_in_the_state_stops_nothing(play):
+    run = play(op('expose'), op('spoil'), step('a'), sleep(48 * HOUR), may_fail=False)
+    assert (run.outcome.effects, run.outcome.state) == (['a'], ['cut \ufffd'])
+    assert not needs_operator(run)
+
+
+@pytest.mark.parametrize(('effect', 'notes'),
+                         [('done', []), ('none', ['no-effect']), ('unknown', ['handled'])])
+def test_a_function_settles_what_it_has_caught(play, effect, notes):
+    caught = op('try', step('unknown'), failed=[step('notify')])
+    run = play(caught | {'settle': effect}, step('last'), may_fail=False)
+    assert (run.outcome.status, run.listed_notes) == ('completed', notes)
+    assert run.outcome.effects == ['unknown'] * 3 + ['notify', 'last']
+    assert play(caught, may_fail=False).outcome.status == 'paused'

@@ -55,6 +55,10 @@ var (
 	Decode  func(data []byte, out any) error
 	Problem func(err error) []byte
 
+	// EncodeRepaired replaces invalid UTF-8, for which Encode returns ErrInvalidString.
+	EncodeRepaired   func(value any) ([]byte, error)
+	ErrInvalidString error
+
 	// DataOf returns the value that WithData has attached to an error, or nil.
 	DataOf func(err error) any
 	// ErrorData encodes the data of an error.

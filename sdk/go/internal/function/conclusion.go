@@ -43,7 +43,7 @@ func (e *Execution) conclude(output any, err error) {
 	case e.IsCancelled && (err == nil || errors.Is(err, ErrCancelled) || mayFail(err)):
 	case err == nil:
 		e.forbidIgnoredContinuation()
-		last.Value = e.EncodeWhole("the output", output)
+		last.Value, last.Undeliverable = e.encodeOutput(output)
 	case e.continuation != nil && isOnly(err, ErrContinued):
 		last = &Event{Command: "continue", Value: e.continuation.Value, Source: e.continuation.Source}
 	default:

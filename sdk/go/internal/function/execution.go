@@ -273,7 +273,7 @@ func (e *Execution) expose() {
 	value := e.Exposed()
 	e.phase, e.source = running, source
 	if !e.isReplaying.Load() {
-		e.state = e.Encode("the exposed state", value)
+		e.state = e.encodeState(value)
 	}
 }
 

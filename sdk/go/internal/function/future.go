@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"container/list"
 	"encoding/json"
+	"errors"
 	"maps"
 	"slices"
 )
@@ -277,6 +278,17 @@ func (e *Execution) Compensate() error {
 		e.compensatedID, e.compensatedOrder = f.id, f.order
 	}
 	return f.Err
+}
+
+// Settle states what the step of an error has done.
+func (e *Execution) Settle(err error, effect string) {
+	failure, ok := errors.AsType[*Failure](err)
+	if !ok || failure.execution != e {
+		e.Abort("Settle takes the *StepFailedError of a step of this run, not %v", err)
+	}
+	e.Issue(&Event{
+		Command: "settle", Identity: Identity{Operation: failure.id}, Effect: effect, Source: e.source,
+	})
 }
 
 // Commit discards the pending compensations.

@@ -49,6 +49,8 @@ type Event struct {
 	Message           string          `json:"message,omitempty"`
 	Losers            []int           `json:"losers,omitempty"`
 	Unread            string          `json:"unread,omitempty"`
+	Undeliverable     string          `json:"undeliverable,omitempty"`
+	Effect            string          `json:"effect,omitempty"`
 
 	Value     json.RawMessage    `json:"value,omitempty"`
 	Error     *api.WorkflowError `json:"error,omitempty"`

@@ -127,7 +127,11 @@ func (j *journal) changes(now, recorded *Event) []*change {
 
 // isExact compares what only a change of the code may alter.
 func isExact(now, recorded *Event) bool {
+	if recorded.Undeliverable != "" { // The cluster may have removed the output.
+		return true
+	}
 	return now.Command == recorded.Command && now.Until == recorded.Until &&
+		now.Effect == recorded.Effect &&
 		isSameData(comparedData(now), comparedData(recorded)) &&
 		isSameData(now.Value, recorded.Value) && isSameData(now.Values, recorded.Values)
 }

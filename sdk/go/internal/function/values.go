@@ -26,10 +26,14 @@ func Encode(value any) (json.RawMessage, error) {
 // Encode returns a value as JSON, or opens an incident.
 func (e *Execution) Encode(subject string, value any) json.RawMessage {
 	text, err := Encode(value)
+	e.checkEncoded(subject, err)
+	return text
+}
+
+func (e *Execution) checkEncoded(subject string, err error) {
 	if err != nil {
 		e.Abort("%s cannot be serialised: %v", subject, err)
 	}
-	return text
 }
 
 // EncodeWhole is Encode for a value that a function or a step reads, and that must lose no field.
@@ -41,15 +45,18 @@ func EncodeWhole(value any) (json.RawMessage, error) {
 	return text, exact.CheckUnexported(value)
 }
 
-// EncodeWhole is the same, but opens an incident. A replay repeats what an earlier release has sent.
+// EncodeWhole is the same, but opens an incident.
 func (e *Execution) EncodeWhole(subject string, value any) json.RawMessage {
 	text := e.Encode(subject, value)
-	if !e.isReplaying.Load() {
-		if err := exact.CheckUnexported(value); err != nil {
-			e.Abort("%s cannot be serialised: %v", subject, err)
-		}
-	}
+	e.checkWhole(subject, value)
 	return text
+}
+
+// checkWhole lets a replay repeat what an earlier release has sent.
+func (e *Execution) checkWhole(subject string, value any) {
+	if !e.isReplaying.Load() {
+		e.checkEncoded(subject, exact.CheckUnexported(value))
+	}
 }
 
 // WithArguments sets the arguments of a command, or opens an incident.

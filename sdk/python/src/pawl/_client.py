@@ -627,16 +627,18 @@ class Workflow[Output = Any]:
             pages.append(self._client._request("history", "GET", path, query=query))
         return [event for page in reversed(pages) for event in page["events"]]
 
-    def follow(self) -> Iterator[api.FollowEvent]:
+    def follow(self, *, children: bool = False) -> Iterator[api.FollowEvent]:
         """Iterate over the status, the state, the steps' progress and chunks, and the result.
 
         The iteration reconnects through an outage of any length, and misses and repeats no chunk.
+        With `children`, it also has the progress and the chunks of awaited descendants.
         """
         client, reader, pacer = self._client, EventReader(), Pacer()
         until = None  # Only the first connection has the client's timeout.
         while not reader.is_finished:
             time.sleep(pacer.pause())
-            path = client._path(f"{self._result_path}/follow", {"after": reader.cursor})
+            query = {"after": reader.cursor, "children": children or None}
+            path = client._path(f"{self._result_path}/follow", query)
             body = client._call("follow", follow_request(path), until)
             until = _deadline(None)
             reader.connect()
@@ -647,14 +649,15 @@ class Workflow[Output = Any]:
                 body.close()
 
     def follow_token(
-        self, *, ttl: Duration | None = None, progress: bool = False
+        self, *, ttl: Duration | None = None, progress: bool = False, children: bool = False
     ) -> api.FollowToken:
         """Issue a token with which a browser can follow this workflow, and do nothing else.
 
-        It expires after `ttl`, by default an hour. It shows the steps' progress only on request.
+        It expires after `ttl`, by default an hour. Only on request does it show the steps'
+        progress, or the chunks of awaited descendants.
         """
         ttl_ms = None if ttl is None else milliseconds(ttl)
-        body = _given(ttlMs=ttl_ms, progress=progress, run=self.run)
+        body = _given(ttlMs=ttl_ms, progress=progress, children=children or None, run=self.run)
         answer: api.FollowToken = self._client._request(
             "follow_token", "POST", f"workflows/{segment(self.id)}/follow-tokens", body
         )

@@ -69,6 +69,9 @@ def _sort_results(batch: list[Job], results: list[Any]) -> tuple[list[Job], list
         if result["code"] not in ("OK", "STALE") and not result.get("retryable"):
             log.error("the report of step %s of workflow %r was rejected: %s", job.step.type,
                       job.step.workflow_id, result.get("detail") or result["code"])
+        elif result["code"] == "OK" and result.get("detail"):
+            log.error("step %s of workflow %r failed: %s", job.step.type, job.step.workflow_id,
+                      result["detail"])
     return acknowledged, again
 
 

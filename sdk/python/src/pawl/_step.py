@@ -12,7 +12,7 @@ from typing import Any
 from pawl._baggage import read_baggage
 from pawl._errors import PawlError, StepCancelled, StepError
 from pawl._progress import Progress
-from pawl._streams import Streams, encode_chunk
+from pawl._streams import Chunker, Streams
 
 _creating = threading.Lock()
 
@@ -79,6 +79,7 @@ class Step[Input = Any]:
         default=None, init=False, repr=False
     )
     _pawl_streams: Streams | None = field(default=None, init=False, repr=False)  # None in a test
+    _pawl_chunker: Chunker | None = field(default=None, init=False, repr=False)
     _pawl_arguments: tuple[Any] | None = field(default=None, init=False, repr=False)  # as JSON
     _pawl_baggage: str | None = field(default=None, init=False, repr=False)
     _number: int = field(default=0, init=False, repr=False)
@@ -129,13 +130,14 @@ class Step[Input = Any]:
     def stream(self, chunk: Any) -> None:
         """Send text or another JSON value to the followers of the workflow. Does not block.
 
-        Raises PawlError beyond 64 KiB of JSON.
+        Beyond 64 KiB of JSON, a text is split, and followers get a gap for any other value.
         """
-        text = encode_chunk(chunk)
-        if self._pawl_streams:
-            self._pawl_streams.append(self.fence, text)
-        else:
-            self._reports().chunks.append(json.loads(text))
+        self._pawl_chunker = self._pawl_chunker or Chunker()
+        for text in self._pawl_chunker.encode(chunk):
+            if self._pawl_streams:
+                self._pawl_streams.append(self.fence, text)
+            else:
+                self._reports().chunks.append(json.loads(text))
 
     def save(self, value: Any) -> None:
         """Save a checkpoint for the next attempt, and block until it is committed.

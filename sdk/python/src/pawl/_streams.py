@@ -11,9 +11,11 @@ from typing import Any, NamedTuple
 
 from pawl._errors import PawlError
 from pawl._progress import STEPS_MAX
-from pawl._values import encode
+from pawl._values.encoding import CutText, encode, repair_text, repaired
 
 _CHUNK_BYTES_MAX = 64 << 10
+_PIECE_CHARACTERS = 8192  # fit into a chunk, even with six bytes of JSON for each
+_OMITTED = b'{"pawl.omitted":true}'  # readers get a gap
 _KEPT_BYTES_MAX = 1 << 20
 _REQUEST_BYTES_MAX = 192 << 10
 _QUIET_SECONDS = 1.0
@@ -21,18 +23,33 @@ _END_SECONDS = 10.0
 RETRY_SECONDS = 0.2
 
 
-def encode_chunk(chunk: Any) -> bytes:
-    if isinstance(chunk, str):  # Joins the halves of a surrogate pair, and replaces a lone one.
-        chunk = chunk.encode("utf-16", "surrogatepass").decode("utf-16", "replace")
-    try:
-        text = encode(chunk)
-    except ValueError as error:
-        raise PawlError(f"the chunk {error}", code="INVALID") from None
+class Chunker:
+    """Turns what one attempt streams into the JSON of its chunks."""
 
-    if len(text) > _CHUNK_BYTES_MAX:
-        raise PawlError(f"the chunk has {len(text)} bytes as JSON; the limit is "
-                        f"{_CHUNK_BYTES_MAX}; split it", code="LIMIT")
-    return text
+    def __init__(self) -> None:
+        self._half = ""  # of the character in which the last text has ended
+
+    def encode(self, chunk: Any) -> list[bytes]:
+        if isinstance(chunk, str):
+            return self._encode_text(self._half + chunk)
+        try:
+            try:
+                text = encode(chunk)
+            except CutText:
+                text = encode(repaired(chunk))
+        except ValueError as error:
+            raise PawlError(f"the chunk {error}", code="INVALID") from None
+        return [text if len(text) <= _CHUNK_BYTES_MAX else _OMITTED]
+
+    def _encode_text(self, text: str) -> list[bytes]:
+        self._half = text[-1:] if "\ud800" <= text[-1:] <= "\udbff" else ""
+        text = repair_text(text.removesuffix(self._half))
+        if self._half and not text:
+            return []
+        if len(whole := encode(text)) <= _CHUNK_BYTES_MAX:
+            return [whole]
+        return [encode(text[at:at + _PIECE_CHARACTERS])
+                for at in range(0, len(text), _PIECE_CHARACTERS)]
 
 
 class _Stream:

@@ -331,6 +331,7 @@ class WorkflowError(TypedDict):
 
 class FollowEvent(TypedDict):
     event: str
+    workflowId: NotRequired[str]
     run: NotRequired[str]
     status: NotRequired[WorkflowStatus]
     state: NotRequired[Any]

@@ -8,6 +8,7 @@ import {
   StepFailedError,
   WorkflowCodeError,
 } from './errors.js';
+import { outputMembers } from './excess.js';
 import type { Execution } from './execution.js';
 import type { Command, Input } from './protocol.js';
 import type { Scope } from './scope.js';
@@ -230,9 +231,11 @@ export class Conclusion {
     const unread = this.#reportUnread();
 
     try {
-      const subject = `the ${ending.kind === 'return' ? 'output' : 'next input'}`;
-      const value = checked(subject, ending.value());
-      return { command: ending.kind, value, source: ending.source, losers, unread };
+      const members =
+        ending.kind === 'return'
+          ? outputMembers(ending.value())
+          : { value: checked('the next input', ending.value()) };
+      return { command: ending.kind, ...members, source: ending.source, losers, unread };
     } catch (error) {
       throw this.#execution.describe(error);
     }

@@ -3,9 +3,11 @@ import { createHash } from 'node:crypto';
 
 import { type Baggage, readBaggage } from '../baggage.js';
 import { type Duration, toMs } from '../duration.js';
+import type { Effect } from '../errors.js';
 import type { DataOf, Message } from '../typed.js';
 import type { StreamingStep, WorkerHandler } from '../worker/step.js';
 import { type DeclaredSignal, type DeclaredUpdate, lineOf, timerOf } from './declarations.js';
+import type { StepFailedError } from './errors.js';
 import type { Execution } from './execution.js';
 import { fieldsOfValidator } from './fields.js';
 import { storage } from './idle.js';
@@ -160,6 +162,14 @@ function commit(): void {
   scope.execution.commit(scope);
 }
 
+function settle(error: StepFailedError, effect: Effect): void {
+  const { execution } = Scope.current('ctx.settle');
+  if (!['done', 'none', 'unknown'].includes(effect)) {
+    throw new TypeError(`the effect must be 'done', 'none' or 'unknown', not ${String(effect)}`);
+  }
+  execution.settle(error, effect, callerOf(settle));
+}
+
 function continueWith(input: unknown, ...removed: []): Promise<never> {
   const { execution, isHandler } = Scope.current('ctx.continueWith');
   if (isHandler) throw new TypeError('call ctx.continueWith from the function, not from a handler');
@@ -221,6 +231,11 @@ export class Context {
   readonly compensate = compensate;
   /** Discards the pending compensations. */
   readonly commit = commit;
+  /**
+   * States what the step of a caught error has done, so that no operator has to. `unknown` declares
+   * that the function has dealt with the doubt.
+   */
+  readonly settle = settle;
   /**
    * Ends the run once its handlers have finished, and starts the next with the same ID and the
    * waiting signals. A function is called at that point, and returns the input.

@@ -1,16 +1,33 @@
 /** Names a value that is too large. The cluster does so for a turn that a request can carry. */
+import { CutTextError, stringify } from '../json.js';
 import { WorkflowCodeError } from './errors.js';
 import type { Command } from './protocol.js';
+import { checked } from './values.js';
 
 /** JSON has at most six bytes for each byte that the cluster stores. */
 const COMMAND_BYTES_MAX = 6 << 20;
+const OUTPUT_BYTES_MAX = COMMAND_BYTES_MAX - (64 << 10);
 
 const SUBJECTS: Partial<Record<string, string>> = {
   continue: 'the input of the continuation',
-  return: 'the output of the function',
   reply: 'the reply to an update',
   attributes: 'the change of the attributes',
 };
+
+/** Returns the members of a `return`. The cluster fails a job, and stops any other function. */
+export function outputMembers(output: unknown): { value: unknown } | { undeliverable: string } {
+  let cause: string;
+  try {
+    const value = checked('the output', output);
+    const size = Buffer.byteLength(stringify(value));
+    if (size <= OUTPUT_BYTES_MAX) return { value };
+    cause = `${size} bytes, and the limit is 1 MiB; pass large data by reference`;
+  } catch (error) {
+    if (!(error instanceof CutTextError)) throw error;
+    cause = 'a string that is cut inside a character; cut text between characters';
+  }
+  return { undeliverable: `the output of the function has ${cause}` };
+}
 
 /** Throws if a command with `size` bytes of JSON cannot be stored. */
 export function checkSize({ command, name, source }: Command, size: number): void {

@@ -3,6 +3,7 @@ import { types } from 'node:util';
 
 import type { Logger } from '../caller.js';
 import { messageOf, nameOf, type Problem, RejectedError } from '../errors.js';
+import { stringifyRepaired } from '../json.js';
 import type { Warnings } from '../values.js';
 import type { Schema, WorkerHandler } from '../worker/step.js';
 import { type FoundRename, renameDigest } from './changes.js';
@@ -108,6 +109,8 @@ export class Execution {
   #issued: Map<number | Command, Command> | undefined;
   /** The number of open inline steps without an input, by name. */
   #anonymous: Map<string, number> | undefined;
+  /** The operation of each error that the function has received. */
+  #failedIds: WeakMap<Error, number> | undefined;
   #lastId = 0;
   #inputs = 0;
   #hasAsyncHandler = false;
@@ -171,7 +174,7 @@ export class Execution {
 
     this.watch?.enter();
     try {
-      return checked('the exposed state', this.exposed());
+      return checked('the exposed state', this.exposed(), stringifyRepaired);
     } catch (error) {
       throw this.describe(error);
     } finally {
@@ -328,6 +331,14 @@ export class Execution {
   commit(scope: Scope): void {
     this.effects?.noteCommit(scope);
     this.issue({ command: 'commit' });
+  }
+
+  settle(error: unknown, effect: string, source: string): void {
+    const operation = this.#failedIds?.get(error as Error);
+    if (operation === undefined) {
+      throw new TypeError('ctx.settle takes the StepFailedError of a step of this run');
+    }
+    this.issue({ command: 'settle', operation, effect, source });
   }
 
   /** Code that a native timer or I/O has resumed would run at another point in a replay. */
@@ -532,6 +543,7 @@ export class Execution {
     this.effects?.noteNoResult(id);
 
     const error = new StepFailedError(name, problem);
+    (this.#failedIds ??= new WeakMap()).set(error, id);
     if (options.hasTotalTimeout && error.type === 'timeout') {
       const advice =
         'its timeoutMs covers all attempts together; use attemptTimeoutMs to limit each attempt';

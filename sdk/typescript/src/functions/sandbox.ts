@@ -8,7 +8,7 @@ import type { DataOf, Definition, Fixed, Message } from '../typed.js';
 import { Warnings } from '../values.js';
 import { Cancellation, checkNotStopped, withCancellation } from '../worker/cancellation.js';
 import { makeStep } from '../worker/made-step.js';
-import { chunkText } from '../worker/progress.js';
+import { chunker } from '../worker/progress.js';
 import {
   completed,
   type Ending,
@@ -409,7 +409,7 @@ export class Sandbox {
 
     let isDetached = false;
     const detach = (): void => void (isDetached = true);
-    const stream = (chunk: unknown): void => void this.chunks.push([type, parse(chunkText(chunk))]);
+    const stream = chunker((chunk) => void this.chunks.push([type, parse(chunk)]));
     const members = { type, namespace, workflowId, run, attempt, idempotencyKey, fence };
     const baggage = readBaggage(assigned.baggage);
     try {

@@ -99,14 +99,14 @@ export function milliseconds(given: Duration, minimum = 0): number {
 }
 
 /** Like `copied`, but throws a `TypeError` if the value would arrive as another. */
-export function checked(subject: string, value: unknown): unknown {
+export function checked(subject: string, value: unknown, write = stringify): unknown {
   const plain = plainCopy(value ?? null, 0);
   if (plain !== undefined) return plain;
 
   const change = changeOf(value);
   if (change) throw new TypeError(`${subject}: ${change}; send JSON data`);
 
-  const copy = parse(stringify(value));
+  const copy = parse(write(value));
   if (containsExtras(value)) {
     warnings.add(subject, 'an array arrives without its class and its named members; send [...it]');
   }

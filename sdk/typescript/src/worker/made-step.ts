@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 
 import { parse } from '../json.js';
-import { appendLine, checkpointText, chunkText, progressText } from './progress.js';
+import { appendLine, checkpointText, chunker, progressText } from './progress.js';
 import type { StreamingStep } from './step.js';
 
 /** The last progress value, the log, the last checkpoint and the chunks of a handler. */
@@ -28,9 +28,7 @@ export function makeStep<Input>(
     log(text) {
       reported.log = appendLine(reported.log, text);
     },
-    stream(chunk) {
-      (reported.chunks ??= []).push(parse(chunkText(chunk)));
-    },
+    stream: chunker((chunk) => void (reported.chunks ??= []).push(parse(chunk))),
     save: (value) =>
       new Promise((resolve) => {
         reported.checkpoint = parse(checkpointText(value));

@@ -12,7 +12,7 @@ import type { Schemas } from '../types.js';
 import { Cancellation, checkNotStopped, withCancellation } from './cancellation.js';
 import { withLogFields } from './context.js';
 import { type PolledStep, withInput } from './inputs.js';
-import { appendLine, checkpointText, chunkText, type Progress, progressText } from './progress.js';
+import { appendLine, checkpointText, chunker, type Progress, progressText } from './progress.js';
 import {
   type FromService,
   type SentError,
@@ -408,7 +408,7 @@ export class Runner {
     return {
       progress: (value) => this.#update(fence, running, { value: progressText(value) }),
       log: (text) => this.#update(fence, running, { log: appendLine(running.progress?.log, text) }),
-      stream: (chunk) => this.#send({ kind: 'chunk', fence, chunk: chunkText(chunk) }),
+      stream: chunker((chunk) => this.#send({ kind: 'chunk', fence, chunk })),
       save: (value) => this.#save(fence, running, value),
     };
   }

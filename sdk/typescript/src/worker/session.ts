@@ -442,7 +442,10 @@ export class Session {
     try {
       const attempt = this.#post('reports', body, REPORT_TIMEOUT_MS, isResultOf(reports));
       const { results } = (await this.#gateways.send(attempt)) as Schemas['ReportsResponse'];
-      for (const { fence, retryable, turn } of results) {
+      for (const [index, { fence, code, detail, retryable, turn }] of results.entries()) {
+        if (code === 'OK' && detail) {
+          this.#listener.warn(`step failed: run=${reports[index]?.run}: ${detail}`);
+        }
         if (!retryable) this.#release(fence, turn === 'accepted');
       }
       return undefined;

@@ -71,8 +71,8 @@ export interface WorkerStep<Input = unknown> extends Step<Input> {
 /** What every handler receives. It is a separate type because programs construct `WorkerStep`. */
 export interface StreamingStep<Input = unknown> extends WorkerStep<Input> {
   /**
-   * Sends text or another JSON value to the followers of the workflow, without waiting. Throws a
-   * `PawlError` beyond 64 KiB of JSON.
+   * Sends text or another JSON value to the followers of the workflow, without waiting. Beyond
+   * 64 KiB of JSON, a text is split, and followers get a gap for any other value.
    */
   readonly stream: (chunk: unknown) => void;
 }

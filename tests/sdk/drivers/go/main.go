@@ -22,6 +22,7 @@ type command struct {
 	IdempotencyKey, Type, Query, After string
 	OnConflict, Method, Path, Revision string
 	InputJSON, DataJSON, Key, Detail   string
+	Children                           bool
 	Types                              []api.HistoryEventType
 	StartAt                            *time.Time
 }
@@ -157,11 +158,12 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 	case "search":
 		return search(ctx, client, c)
 	case "follow":
-		return nil, followWorkflow(ctx, workflow, c.Path)
+		return nil, followWorkflow(ctx, workflow, c)
 	case "followToken":
 		workflow.Run = c.Key
 		ttl := time.Duration(c.Count) * time.Millisecond
-		return workflow.FollowToken(ctx, pawl.FollowTokenOptions{TTL: ttl, Progress: true})
+		options := pawl.FollowTokenOptions{TTL: ttl, Progress: true, Children: c.Children}
+		return workflow.FollowToken(ctx, options)
 	case "events":
 		return follow(ctx, client, c)
 	}

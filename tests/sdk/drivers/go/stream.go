@@ -25,8 +25,14 @@ func stream(step pawl.Step[arguments]) error {
 	if err := streamAll(step); err != nil {
 		return err
 	}
-	if failure := (*pawl.Error)(nil); errors.As(step.Stream(strings.Repeat("x", 70000)), &failure) {
-		_ = step.Stream(failure.Code)
+	start, rest := "🎉!"[:1], "🎉!"[1:]
+	for _, chunk := range []any{
+		strings.Repeat("é", 35000), []string{strings.Repeat("x", 70000)},
+		start, rest, object{"cut": start},
+	} {
+		if err := step.Stream(chunk); err != nil {
+			return err
+		}
 	}
 
 	for _, err := os.Stat(step.Input.Until); err != nil; _, err = os.Stat(step.Input.Until) {
@@ -40,13 +46,17 @@ func stream(step pawl.Step[arguments]) error {
 	return err
 }
 
-func followWorkflow(ctx context.Context, workflow *pawl.Workflow, path string) error {
-	file, err := os.Create(path)
+func followWorkflow(ctx context.Context, workflow *pawl.Workflow, c command) error {
+	file, err := os.Create(c.Path)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
 
 	lines := json.NewEncoder(file)
-	return workflow.Follow(ctx, func(event api.FollowEvent) error { return lines.Encode(event) })
+	visit := func(event api.FollowEvent) error { return lines.Encode(event) }
+	if c.Children {
+		return workflow.FollowWithChildren(ctx, visit)
+	}
+	return workflow.Follow(ctx, visit)
 }

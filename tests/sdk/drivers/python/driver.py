@@ -107,10 +107,8 @@ def resume(step, write):
 def stream(step, write):
     for chunk in step.input['value']:
         step.stream(chunk)
-    try:
-        step.stream('x' * 70_000)
-    except pawl.PawlError as error:
-        step.stream(error.code)
+    for chunk in ('é' * 35_000, ['x' * 70_000], '\ud83c', '\udf89!', {'cut': '\ud83c'}):
+        step.stream(chunk)
 
     while not os.path.exists(step.input['until']):
         time.sleep(0.01)
@@ -318,10 +316,11 @@ async def execute(client, command):
     if op == 'result':
         return {'outputJson': json.dumps(await call(workflow.result))}
     if op == 'follow':
-        return await follow(workflow.follow(), command['path'])
+        return await follow(workflow.follow(children='children' in command), command['path'])
     if op == 'followToken':
         workflow = client.workflow(workflow.id, run=command.get('key'))
-        return await call(workflow.follow_token, ttl=command['count'] / 1000, progress=True)
+        return await call(workflow.follow_token, ttl=command['count'] / 1000, progress=True,
+                          children='children' in command)
     if op == 'signal-with-start':
         return await call(workflow.signal_with_start, command['type'], value,
                           definition=command['definition'])

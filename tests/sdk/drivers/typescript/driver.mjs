@@ -72,10 +72,9 @@ async function work(ledger, concurrency, drainTimeoutMs) {
     },
     async stream({ input, stream }) {
       for (const chunk of input.value) stream(chunk);
-      try {
-        stream('x'.repeat(70_000));
-      } catch (error) {
-        stream(error.code);
+      const [start, rest] = ['🎉!'.slice(0, 1), '🎉!'.slice(1)];
+      for (const chunk of ['é'.repeat(35_000), ['x'.repeat(70_000)], start, rest, { cut: start }]) {
+        stream(chunk);
       }
 
       while (!existsSync(input.until)) await sleep(10);
@@ -224,12 +223,14 @@ async function execute(client, command) {
       return ids;
     }
     case 'follow':
-      for await (const event of client.workflow(id).follow()) {
+      for await (const event of client.workflow(id).follow({ children: command.children })) {
         appendFileSync(command.path, `${pawl.stringifyJson(event)}\n`);
       }
       return null;
     case 'followToken':
-      return client.workflow(id, command.key).followToken({ ttlMs: command.count, progress: true });
+      return client
+        .workflow(id, command.key)
+        .followToken({ ttlMs: command.count, progress: true, children: command.children });
     case 'events': {
       const feed = client.events({ after: command.after, types: command.types });
       const events = [];

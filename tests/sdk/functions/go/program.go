@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"log"
@@ -21,6 +22,7 @@ type instruction struct {
 	Harmless, Commit                              bool
 	Ms, TimeoutMs                                 int
 	Count, Size, Bytes                            int
+	Settle                                        pawl.Effect
 	Data                                          any
 	Values                                        object
 	Do, Failed, Cancelled, Finally                block
@@ -73,6 +75,8 @@ func (m *machine) execute(in instruction, index int) (err error) {
 		m.ctx.SetAttributes(in.Values)
 	case "note":
 		m.notes = append(m.notes, in.Label)
+	case "spoil":
+		m.notes = append(m.notes, cmp.Or(strings.Repeat("x", in.Bytes), "cut 🎉"[:5]))
 	case "log":
 		m.ctx.Logf("%s", in.Label)
 	case "expose":
@@ -211,6 +215,9 @@ func (m *machine) try(in instruction, index int) (err error) {
 	if err = m.run(in.Do, index); errors.Is(err, workflow.ErrCancelled) {
 		cleanUp(in.Cancelled)
 	} else if errors.As(err, new(*workflow.StepFailedError)) && in.Failed != nil {
+		if in.Settle != "" {
+			m.ctx.Settle(err, in.Settle)
+		}
 		return m.run(in.Failed, index)
 	}
 	return err

@@ -90,6 +90,7 @@ class Run:
                    for sent in self._updates]
         listed = [self._labels.get(step.get('key'), step['task'].rpartition('/')[2])
                   for step in shown.get('unknownSteps', [])]
+        self.error = shown.get('fault')
         self.incidents = shown.get('incidents', [])
         self.listed_notes = [step.get('note') for step in shown.get('unknownSteps', [])]
         return Outcome(self._effects, shown['status'], shown.get('output') or [],
@@ -197,6 +198,8 @@ class Run:
         if label in ('unknown', 'done'):
             error = {'type': 'runtime', 'status': 503, 'effect': label}
             self._report(_report_of(step, 'failed', error=error))
+        elif label == 'huge':
+            self._report(_report_of(step, 'completed', output='x' * (1 << 20)))
         elif self._fault is Fault.CARRIED_TURN and step['type'] != 'undo':
             worker, report = self._call('carry', step, output=label, at=self._now)
             self._decide(worker, report, self._report(report))

@@ -13,7 +13,8 @@ from uuid import UUID
 from pawl._baggage import read_baggage
 from pawl._declared.declarations import DeclaredSignal, DeclaredUpdate, InlineOptions, signal_of
 from pawl._declared.guards import caller
-from pawl._declared.operations import Duration, Operation, milliseconds
+from pawl._declared.operations import Duration, Operation, StepFailed, milliseconds
+from pawl._errors import Effect
 from pawl._function.inline import NO_INPUT, Inline
 from pawl._function.logger import FunctionLogger
 from pawl._step import Step
@@ -73,6 +74,15 @@ class Context:
     def commit(self) -> Operation[None]:
         """Discard the pending compensations."""
         return Operation("commit", None, _nothing)
+
+    def settle(self, error: StepFailed, effect: Effect) -> None:
+        """State what the step of a caught error has done, so that no operator has to.
+
+        `"unknown"` declares that the function has dealt with the doubt.
+        """
+        if effect not in typing.get_args(Effect):
+            raise ValueError(f"the effect must be 'done', 'none' or 'unknown', not {effect!r}")
+        self._running("settle").settle(error, effect)
 
     @overload
     def step[A](

@@ -3,12 +3,25 @@
 from pawl._declared.operations import Json, WorkflowCodeError
 from pawl._values import encode
 
+# A report has up to 4 MiB, and the turn has other members too.
+_OUTPUT_BYTES_MAX = (4 << 20) - (64 << 10)
+CUT_OUTPUT = {"undeliverable": "the output of the function has a string that is cut inside a "
+                               "character; cut text between characters"}
+
 _SUBJECTS = {
     "continue": "the input of the continuation",
-    "return": "the output of the function",
     "reply": "the reply to an update",
     "attributes": "the change of the attributes",
 }
+
+
+def output_members(output: object) -> Json:
+    """Return the members of a `return`. The cluster fails a job, and stops any other function."""
+    size = len(encode(output))
+    if size <= _OUTPUT_BYTES_MAX:
+        return {"value": output}
+    return {"undeliverable": f"the output of the function has {size} bytes, and the limit is "
+                             "1 MiB; pass large data by reference"}
 
 
 def oversized_turn(turn: Json) -> WorkflowCodeError:

@@ -17,6 +17,7 @@ from pawl._function.inline import Inline
 from pawl._function.program import Program
 from pawl._function.runtime import RUNTIME, find_reordering
 from pawl._values import encode, to_json
+from pawl._values.encoding import CutText, repaired
 from pawl._values.renames import Rename
 
 RULES = 2
@@ -27,6 +28,13 @@ _TURN_BYTES_MAX = 900_000
 _STATE_BYTES_MAX = 16384
 _NAMES_OF_INPUT = ("input", "id", "signal", "at")
 _REMEDY = "restore the code or make it deterministic, and retry"
+
+
+def _displayed(state: object) -> Any:
+    try:
+        return to_json(state, object)
+    except CutText:
+        return to_json(repaired(state))
 
 
 class Activity(NamedTuple):
@@ -177,7 +185,7 @@ class Execution:
             return members
 
         try:
-            members["state"] = to_json(self._watched(self._program.exposed), object)
+            members["state"] = _displayed(self._watched(self._program.exposed))
         except Exception as error:
             raise defect(error, self._source, " (in ctx.expose)") from error
 

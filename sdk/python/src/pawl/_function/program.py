@@ -37,6 +37,7 @@ from pawl._function.errors import (
     leaves,
     problem_of,
 )
+from pawl._function.excess import CUT_OUTPUT, output_members
 from pawl._function.late_work import LateWork, is_reversible
 from pawl._function.loop import Loop
 from pawl._function.losers import Losers, Work
@@ -48,6 +49,7 @@ from pawl._problems import data_members
 from pawl._values import convert, to_json
 from pawl._values.defaults import Defaults
 from pawl._values.differences import Origin
+from pawl._values.encoding import CutText
 from pawl._values.renames import Rename, renames
 from pawl._values.sets import has_sets, with_sorted_sets
 
@@ -113,6 +115,7 @@ class Program:
         self._is_cancelled = False
         self._handler_error: BaseException | None = None
         self._delivered_error: tuple[StepFailed, int] | None = None  # by the current input
+        self._failed_ids: weakref.WeakKeyDictionary[StepFailed, int] = weakref.WeakKeyDictionary()
         self._uncompensated: weakref.WeakSet[StepFailed] = weakref.WeakSet()
         self._tolerated: weakref.WeakSet[StepFailed] = weakref.WeakSet()  # by `may_fail`
         self._harmless: weakref.WeakSet[StepFailed] = weakref.WeakSet()
@@ -395,9 +398,15 @@ class Program:
             self.operations.send({"command": "fail", "error": problem_of(leaves(error)[0])})
         else:
             output = self._root.result()
-            value = self._sent(output, function._output_type, f"the output of {function.name}")
-            command = {"command": "return", "value": value, **self._losers.members()}
-            self.operations.send(command | self._unread_members(), output)
+            command = {"command": "return", **self._output_members(output)}
+            self.operations.send(command | self._losers.members() | self._unread_members(), output)
+
+    def _output_members(self, output: Any) -> Json:
+        subject = f"the output of {self._function.name}"
+        try:
+            return output_members(self._sent(output, self._function._output_type, subject))
+        except CutText:
+            return CUT_OUTPUT
 
     def _may_fail(self, group: BaseException) -> bool:
         return all(isinstance(error, StepFailed) and error in self._tolerated
@@ -524,6 +533,7 @@ class Program:
             if pauses or input["error"].get("type") == CODE_ERROR_TYPE:
                 raise Uncaught(input["id"])
             self._delivered_error = error, input["id"]
+            self._failed_ids[error] = input["id"]
             self._uncompensated.add(error)
             if input.get("mayFail"):
                 self._tolerated.add(error)
@@ -643,6 +653,12 @@ class Program:
     def set_attributes(self, attributes: Mapping[str, Any]) -> None:
         self.operations.send({"command": "attributes", "values": to_json(dict(attributes))})
 
+    def settle(self, error: StepFailed, effect: str) -> None:
+        if not isinstance(error, StepFailed) or error not in self._failed_ids:
+            raise TypeError("ctx.settle takes the StepFailed that a step of this run has raised")
+        self.operations.send({"command": "settle", "operation": self._failed_ids[error],
+                              "effect": effect, "source": caller()})
+
     def continue_with(self, input: Any) -> NoReturn:
         if asyncio.current_task() is not self._root:
             self.loop.reject("only the function itself can call ctx.continue_with, not a handler "
@@ -670,4 +686,5 @@ class Program:
                 return to_json(value, target)
             return delivered(value, target, subject, self._warnings)
         except ValueError as error:
-            raise ValueError(f"{subject} {error}") from None
+            kind = CutText if isinstance(error, CutText) else ValueError
+            raise kind(f"{subject} {error}") from None

@@ -27,6 +27,10 @@ _PLAIN_DEPTH_MAX = 32
 _SURROGATE = re.compile("[\ud800-\udfff]")
 
 
+class CutText(ValueError):
+    """A string has half of a character."""
+
+
 def _check_nulls(dumped: Any, original: Any) -> None:
     """Pydantic dumps NaN and infinity as null if their field has no type."""
     if dumped is None and isinstance(original, float) and not math.isfinite(original):
@@ -82,12 +86,22 @@ def encode(value: Any) -> bytes:
             json.loads(text, parse_int=_check_integer)
         return text
     except UnicodeEncodeError:
-        reason = "a string contains a lone surrogate"
+        raise CutText("cannot be serialised: a string contains a lone surrogate") from None
     except (TypeError, ValueError, RecursionError) as error:
         reason = str(error)
         if reason.startswith("Out of range float"):
             reason = _NOT_FINITE
     raise ValueError(f"cannot be serialised: {reason}")
+
+
+def repair_text(text: str) -> str:
+    """Join the halves of each surrogate pair, and replace a lone one with U+FFFD."""
+    return text.encode("utf-16-le", "surrogatepass").decode("utf-16-le", "replace")
+
+
+def repaired(value: Any) -> Any:
+    """Return a value that is only displayed as JSON data, with `repair_text` applied."""
+    return json.loads(repair_text(_encode(_flattened(value))))
 
 
 def _duration(value: datetime.timedelta) -> str:

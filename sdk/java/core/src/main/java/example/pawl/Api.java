@@ -307,8 +307,19 @@ public final class Api {
       @Nullable Object state, @Nullable Long oversizedState, @Nullable String stream,
       @Nullable String name, @Nullable String type, @Nullable Long step, @Nullable Long attempt,
       @Nullable Long index, @Nullable Object data, @Nullable Object progress, @Nullable Long missed,
-      boolean complete, boolean succeeded, @Nullable Object output,
-      @Nullable WorkflowError error) {}
+      boolean complete, boolean succeeded, @Nullable Object output, @Nullable WorkflowError error,
+      @Nullable String workflowId) {
+    /** Sets the components of later releases to null or false. */
+    public FollowEvent(String event, @Nullable String run, @Nullable String status,
+        @Nullable Object state, @Nullable Long oversizedState, @Nullable String stream,
+        @Nullable String name, @Nullable String type, @Nullable Long step, @Nullable Long attempt,
+        @Nullable Long index, @Nullable Object data, @Nullable Object progress,
+        @Nullable Long missed, boolean complete, boolean succeeded, @Nullable Object output,
+        @Nullable WorkflowError error) {
+      this(event, run, status, state, oversizedState, stream, name, type, step, attempt, index,
+          data, progress, missed, complete, succeeded, output, error, null);
+    }
+  }
 
   /** The schema FollowToken. */
   public record FollowToken(String token, Instant expiresAt, String path) {}

@@ -64,9 +64,9 @@ public interface Step {
   void log(String line);
 
   /**
-   * Sends text or another JSON value to the followers of the workflow. It does not block, and
-   * throws LIMIT beyond 64 KiB of JSON. The default, for a step that a test implements, does
-   * nothing.
+   * Sends text or another JSON value to the followers of the workflow. It does not block. Beyond 64
+   * KiB of JSON, a text is split, and followers get a gap for any other value. The default, for a
+   * step that a test implements, does nothing.
    */
   default void stream(@Nullable Object chunk) {}
 

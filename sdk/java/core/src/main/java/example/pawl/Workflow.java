@@ -15,6 +15,7 @@ import example.pawl.internal.function.Values;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -224,9 +225,18 @@ public final class Workflow<O extends @Nullable Object> {
    * it if you stop before the result.
    */
   public Stream<Api.FollowEvent> follow() {
+    return Follower.follow(caller, followRequest());
+  }
+
+  /** Does what {@link #follow} does, with the progress and the chunks of awaited descendants. */
+  public Stream<Api.FollowEvent> followWithChildren() {
+    return Follower.follow(caller, followRequest().query("children", true));
+  }
+
+  private Request followRequest() {
     String followed = followedRun();
     Workflow<O> handle = followed == null ? this : withRun(followed);
-    return Follower.follow(caller, handle.request("follow", "GET", "/follow", MEMBERS));
+    return handle.request("follow", "GET", "/follow", MEMBERS);
   }
 
   /** The ID may have another run, which belongs to another user. */
@@ -241,12 +251,21 @@ public final class Workflow<O extends @Nullable Object> {
 
   /** Issues a token with which a browser can follow this workflow, and do nothing else. */
   public Api.FollowToken followToken(Duration ttl, boolean showsProgress) {
+    return followToken(ttl, showsProgress, false);
+  }
+
+  /** Issues such a token, which can also show the chunks of awaited descendants. */
+  public Api.FollowToken followToken(Duration ttl, boolean showsProgress, boolean showsChildren) {
     String path = "workflows/" + Request.segment(id) + "/follow-tokens";
     String followed = followedRun();
     Map<String, Object> body =
-        followed == null
-            ? Map.of("ttlMs", ttl.toMillis(), "progress", showsProgress)
-            : Map.of("ttlMs", ttl.toMillis(), "progress", showsProgress, "run", followed);
+        new HashMap<>(Map.of("ttlMs", ttl.toMillis(), "progress", showsProgress));
+    if (showsChildren) {
+      body.put("children", true);
+    }
+    if (followed != null) {
+      body.put("run", followed);
+    }
     Request request =
         new Request("follow-token", "POST", path, List.of("token", "expiresAt", "path")).json(body);
     return caller.call(request, Api.FollowToken.class);

@@ -34,12 +34,13 @@ class SandboxTest {
         (number, step) -> {
           step.stream("row ");
           step.stream(number);
-          assertThrows(PawlException.class, () -> step.stream("x".repeat(65_535)));
+          step.stream("🎉".substring(0, 1));
+          step.stream("🎉".substring(1));
           return number;
         });
 
     start(box, (ctx, input) -> ctx.start(SLOW, 7).get()).result();
-    assertEquals(List.of("row ", 7), box.chunks("slow"));
+    assertEquals(List.of("row ", 7, "🎉"), box.chunks("slow"));
   }
 
   @Test

@@ -184,11 +184,12 @@ public final class Driver {
               .search(text.apply("query"), pageSize)
               .map(Api.WorkflowSummary::workflowId)
               .toList();
-      case "follow" -> follow(workflow, Path.of(text.apply("path")));
+      case "follow" -> follow(workflow, command.has("children"), Path.of(text.apply("path")));
       case "followToken" ->
           workflow
               .withRun(command.path("key").stringValue(null))
-              .followToken(Duration.ofMillis(command.get("count").asLong()), true);
+              .followToken(
+                  Duration.ofMillis(command.get("count").asLong()), true, command.has("children"));
       case "events" -> follow(client, command);
       default -> throw new IllegalArgumentException("unknown op " + text.apply("op"));
     };
@@ -228,8 +229,10 @@ public final class Driver {
         started.error());
   }
 
-  private static Object follow(Workflow<?> workflow, Path path) throws IOException {
-    try (Stream<Api.FollowEvent> events = workflow.follow();
+  private static Object follow(Workflow<?> workflow, boolean children, Path path)
+      throws IOException {
+    try (Stream<Api.FollowEvent> events =
+            children ? workflow.followWithChildren() : workflow.follow();
         PrintStream file = new PrintStream(Files.newOutputStream(path), true, UTF_8)) {
       events.forEach(event -> file.println(JSON.valueToTree(event).toString()));
     }

@@ -1,5 +1,6 @@
 package driver;
 
+import example.pawl.StepEffect;
 import example.pawl.StepException;
 import example.pawl.StepType;
 import example.pawl.function.CancelledException;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -74,6 +76,9 @@ record Instructions(WorkflowContext ctx, List<Object> notes, Map<String, Branch>
               it.get("values").properties().stream()
                   .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
       case "note" -> notes.add(text(it, "label"));
+      case "spoil" ->
+          notes.add(
+              it.has("bytes") ? "x".repeat(it.get("bytes").asInt()) : "cut 🎉".substring(0, 5));
       case "log" -> ctx.logger().log(Level.INFO, text(it, "label"));
       case "expose" -> ctx.expose(it.has("bytes") ? "x".repeat(it.get("bytes").asInt()) : notes);
       case "fail" -> throw new StepException("runtime", "failed");
@@ -169,6 +174,9 @@ record Instructions(WorkflowContext ctx, List<Object> notes, Map<String, Branch>
     } catch (StepFailedException e) {
       if (!it.has("failed")) {
         throw e;
+      }
+      if (it.has("settle")) {
+        ctx.settle(e, StepEffect.valueOf(text(it, "settle").toUpperCase(Locale.ROOT)));
       }
       run(it.get("failed"));
     } catch (CancelledException e) {

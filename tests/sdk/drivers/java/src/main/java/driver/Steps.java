@@ -248,11 +248,12 @@ final class Steps {
   private void stream(Arguments in, Step step) throws InterruptedException {
     Iterable<?> chunks = (Iterable<?>) in.value();
     chunks.forEach(step::stream);
-    try {
-      step.stream("x".repeat(70_000));
-    } catch (PawlException e) {
-      step.stream(e.code());
-    }
+    String start = "🎉!".substring(0, 1);
+    step.stream("é".repeat(35_000));
+    step.stream(new String[] {"x".repeat(70_000)});
+    step.stream(start);
+    step.stream("🎉!".substring(1));
+    step.stream(Map.of("cut", start));
 
     hold(in, step);
     chunks.forEach(step::stream);

@@ -3,6 +3,7 @@ package example.pawl.function;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import example.pawl.Definition;
+import example.pawl.StepEffect;
 import example.pawl.StepType;
 import example.pawl.Workflow;
 import example.pawl.internal.Json;
@@ -317,6 +318,15 @@ public final class WorkflowContext {
   public void commit() {
     program.enter();
     program.operations().commit();
+  }
+
+  /**
+   * States what the step of a caught error has done, so that no operator has to. {@link
+   * StepEffect#UNKNOWN} declares that the function has dealt with the doubt.
+   */
+  public void settle(StepFailedException error, StepEffect effect) {
+    program.enter();
+    program.operations().settle(error, effect);
   }
 
   /**

@@ -1,14 +1,9 @@
 package example.pawl.internal;
 
-import example.pawl.JsonCodec;
-import example.pawl.Outcome;
-import example.pawl.PawlException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The chunks of one attempt. The lock of {@link Streams} guards them.
@@ -16,11 +11,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The leader answers with the number of the chunk that it expects next. A new leader expects the
  * first one, so an attempt keeps its chunks, and asks once a second while it has no new ones.
  */
-public final class Chunks {
-  private static final int CHUNK_BYTES_MAX = 64 << 10;
+final class Chunks {
   private static final int KEPT_BYTES_MAX = 1 << 20;
-  private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
-  private static final String REPLACEMENT = Character.toString(0xFFFD);
 
   /** An element of a request's "streams". */
   record Part(Chunks chunks, Map<String, Object> members, int bytes, boolean isLast) {}
@@ -45,21 +37,6 @@ public final class Chunks {
 
   Chunks(String fence) {
     this.fence = fence;
-  }
-
-  /** Returns the JSON of a chunk. A lone half of a surrogate pair becomes U+FFFD. */
-  public static byte[] encode(JsonCodec codec, @Nullable Object chunk) {
-    byte[] json =
-        chunk instanceof CharSequence text
-            ? Json.write(LONE_SURROGATE.matcher(text).replaceAll(REPLACEMENT))
-            : Json.encode(codec, "the chunk", chunk);
-    if (json.length > CHUNK_BYTES_MAX) {
-      String message =
-          "the chunk has %d bytes as JSON; the limit is %d; split it"
-              .formatted(json.length, CHUNK_BYTES_MAX);
-      throw new PawlException("LIMIT", message, Outcome.NONE, false, null);
-    }
-    return json;
   }
 
   void append(byte[] chunk) {

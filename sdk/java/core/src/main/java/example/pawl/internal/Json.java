@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -37,7 +38,21 @@ public final class Json {
   public static final JsonCodec CODEC = new JacksonCodec(MAPPER);
   static final byte[] NULL = "null".getBytes(UTF_8);
 
+  /** Its group is the escape of a surrogate that is not part of a pair. */
+  private static final Pattern ESCAPE =
+      Pattern.compile("\\\\(?:\\\\|u[dD][89abAB]..\\\\u[dD][c-fC-F]..|(u[dD][89a-fA-F]..))");
+
   private Json() {}
+
+  /** Replaces each half of a character with U+FFFD. Returns the same array if there is none. */
+  public static byte[] repair(byte[] json) {
+    String text = new String(json, UTF_8);
+    String repaired =
+        ESCAPE
+            .matcher(text)
+            .replaceAll(escape -> escape.group(1) == null ? "$0" : Character.toString(0xFFFD));
+    return repaired.equals(text) ? json : repaired.getBytes(UTF_8);
+  }
 
   /** Serialises a message of the protocol. */
   public static byte[] write(@Nullable Object message) {

@@ -159,6 +159,7 @@ final class Reports {
       noteFailure(batch, e);
       throw e;
     }
+    logUndelivered(batch, results);
     Iterator<JsonNode> each = results.iterator();
     List<Task> sent = List.copyOf(batch);
     batch.clear();
@@ -176,6 +177,15 @@ final class Reports {
     if (!batch.isEmpty()) {
       throw new AttemptException(
           "BUSY", "the cluster has not taken every report", Outcome.UNKNOWN, true, null);
+    }
+  }
+
+  private static void logUndelivered(List<Task> batch, JsonNode results) {
+    for (int i = 0; i < batch.size(); i++) {
+      String detail = results.path(i).path("detail").asString("");
+      if (!detail.isEmpty() && "OK".equals(results.path(i).path("code").asString())) {
+        batch.get(i).logFailure(Failures.undeliverable(detail));
+      }
     }
   }
 

@@ -157,7 +157,9 @@ public final class RunningStep implements Step {
 
   @Override
   public void stream(@Nullable Object chunk) {
-    session.streams.append(task, Chunks.encode(session.gateways.codec, chunk));
+    for (byte[] json : task.chunker.encode(session.gateways.codec, chunk)) {
+      session.streams.append(task, json);
+    }
   }
 
   @Override

@@ -27,6 +27,7 @@ final class Task {
 
   final Assignment step;
   final Progress progress = new Progress();
+  final Chunker chunker = new Chunker();
   final Cancellation cancellation = new Cancellation();
   boolean hasStarted;
 

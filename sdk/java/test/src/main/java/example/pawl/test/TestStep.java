@@ -2,7 +2,7 @@ package example.pawl.test;
 
 import example.pawl.Step;
 import example.pawl.internal.Cancellation;
-import example.pawl.internal.Chunks;
+import example.pawl.internal.Chunker;
 import example.pawl.internal.Json;
 import java.lang.reflect.Type;
 import java.time.Instant;
@@ -20,6 +20,7 @@ public final class TestStep implements Step {
 
   private final String run = UUID.randomUUID().toString();
   private final StringBuffer log = new StringBuffer();
+  private final Chunker chunker = new Chunker();
   private final List<@Nullable Object> chunks = new CopyOnWriteArrayList<>();
   private String type = "test";
   private String workflowId = "test";
@@ -180,10 +181,11 @@ public final class TestStep implements Step {
 
   @Override
   public void stream(@Nullable Object chunk) {
-    if (chunk instanceof CharSequence) { // Only the application's codec can measure other values.
-      Chunks.encode(Json.CODEC, chunk);
+    if (chunk instanceof CharSequence text) {
+      chunks.addAll(chunker.split(text));
+    } else { // Only the application's codec can measure other values.
+      chunks.add(chunk);
     }
-    chunks.add(chunk instanceof CharSequence ? chunk.toString() : chunk);
   }
 
   @Override

@@ -29,6 +29,9 @@ record Command(ObjectNode members, @Nullable Object passed) {
 
   List<Comparison.Difference> differences(JsonNode recorded, Comparison comparison) {
     List<Comparison.Difference> found = new ArrayList<>();
+    if (recorded.has("undeliverable")) {
+      return found; // The cluster may have removed the output.
+    }
     for (String key : comparison.checks() == Execution.Checks.SAME_CODE ? ALL_DATA : DATA) {
       found.addAll(comparison.differences(dataOf(members, key), dataOf(recorded, key), passed));
     }

@@ -86,7 +86,7 @@ final class Ending {
               .set("value", continuation.input()),
           continuation.passed());
     } else {
-      ObjectNode command = withUnreadError("return").set("value", program.encode(output));
+      ObjectNode command = Excess.withOutput(withUnreadError("return"), program.write(output));
       Stream.concat(operations.losers.stream(), operations.committedLosers.stream())
           .limit(LOSERS_MAX)
           .forEach(loser -> command.withArray("losers").add(loser.id));

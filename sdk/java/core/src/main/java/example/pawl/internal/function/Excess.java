@@ -4,17 +4,33 @@ import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Json;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Names a value that is too large. The cluster does so for a turn that a request can carry. */
 final class Excess {
   private static final Map<String, String> SUBJECTS =
       Map.of(
           "continue", "the input of the continuation",
-          "return", "the output of the function",
           "reply", "the reply to an update",
           "attributes", "the change of the attributes");
 
+  /** A turn has up to 2 MiB, and other members too. */
+  private static final int OUTPUT_BYTES_MAX = (2 << 20) - (64 << 10);
+
   private Excess() {}
+
+  /** Completes a return. Without an output, the cluster fails a job, and stops other functions. */
+  static ObjectNode withOutput(ObjectNode command, byte[] json) {
+    String cause;
+    if (json.length > OUTPUT_BYTES_MAX) {
+      cause = json.length + " bytes, and the limit is 1 MiB; pass large data by reference";
+    } else if (Json.repair(json) != json) {
+      cause = "a string that is cut inside a character; cut text between characters";
+    } else {
+      return command.set("value", Values.unparsed(json));
+    }
+    return command.put("undeliverable", "the output of the function has " + cause);
+  }
 
   static WorkflowCodeException ofTurn(JsonNode turn, int turnBytes) {
     JsonNode culprit = turn;

@@ -1,6 +1,7 @@
 package example.pawl.internal.function;
 
 import example.pawl.Api;
+import example.pawl.StepEffect;
 import example.pawl.function.StepFailedException;
 import example.pawl.internal.Json;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -43,6 +45,9 @@ public final class Operations {
 
   /** The errors to which the cluster has applied the option mayFail. */
   final Set<Throwable> tolerated = Collections.newSetFromMap(new WeakHashMap<>());
+
+  /** The operation behind each error that the function has read. */
+  private final Map<Throwable, Long> failedIds = new WeakHashMap<>();
 
   private final Program program;
   private final Map<Long, Started> open = new LinkedHashMap<>();
@@ -113,6 +118,19 @@ public final class Operations {
     send(command, null);
     committedLosers.addAll(losers);
     losers.clear();
+  }
+
+  public void settle(StepFailedException error, StepEffect effect) {
+    Long id = failedIds.get(error);
+    if (id == null) {
+      throw program.misuse("ctx.settle takes the StepFailedException of a step of this run");
+    }
+    send(
+        Values.command("settle")
+            .put("operation", id)
+            .put("effect", effect.name().toLowerCase(Locale.ROOT))
+            .put("source", Defects.caller()),
+        null);
   }
 
   long lastId() {
@@ -216,6 +234,7 @@ public final class Operations {
       dismiss();
       program.waits().lasting.noteError();
       StepFailedException error = error();
+      failedIds.put(error, id);
       if (mayFail) {
         tolerated.add(error);
       }

@@ -326,11 +326,15 @@ public final class Program {
 
   /** Returns the value as an unparsed node. */
   public JsonNode encode(@Nullable Object value) {
+    return Values.unparsed(write(value));
+  }
+
+  byte[] write(@Nullable Object value) {
     if (value instanceof WorkflowFuture) {
       throw misuse("a future is not a value; call its get()");
     }
     try {
-      return Values.unparsed(Json.encode(codec, "the value", value));
+      return Json.encode(codec, "the value", value);
     } catch (PawlException e) {
       throw misuse(e.getMessage());
     }
@@ -347,7 +351,7 @@ public final class Program {
   }
 
   void storeState() {
-    state = hasExposed && !isReplaying ? Values.parsed(encode(exposed)) : null;
+    state = hasExposed && !isReplaying ? Values.parse(Json.repair(write(exposed))) : null;
   }
 
   public Error continueWith(@Nullable Object input) {
