@@ -1,9 +1,9 @@
 #include "programs/cli/definition/lint_links.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <unistd.h>
 
+#include "proto/text/url_escape.h"
 #include "runtime/prefix.h"
 
 static void link_print(const char *link)
@@ -11,12 +11,17 @@ static void link_print(const char *link)
     char folder[PATH_MAX];
     if (!isatty(STDERR_FILENO) || access(prefix_path("share/pawl/manual", folder), F_OK) != 0)
         return;
-    fputs("note: see file://", stderr);
-    for (const char *at = prefix_path("share/pawl", folder); *at != '\0'; at++) {
-        const unsigned char byte = (unsigned char)*at;
-        fprintf(stderr, isalnum(byte) || strchr("/._-", byte) != NULL ? "%c" : "%%%02X", byte);
-    }
-    fprintf(stderr, "%s\n", link);
+
+    struct buffer path = {};
+    for (const char *at = prefix_path("share/pawl", folder); *at != '\0'; at++)
+        if (*at == '/')
+            buffer_append(&path, at, 1);
+        else
+            url_escape(bytes_of(at, 1), &path);
+
+    if (!path.is_failed)
+        fprintf(stderr, "note: see file://%.*s%s\n", (int)path.size, (const char *)path.data, link);
+    buffer_done(&path);
 }
 
 void lint_links_print(const struct findings *findings)

@@ -14,6 +14,7 @@
 #include "programs/common/transfer/aws.h"
 #include "programs/common/transfer/transfer.h"
 #include "runtime/clock.h"
+#include "workflow/time/timestamp.h"
 
 enum { WINDOW_BYTES = 4 << 20, URL_BYTES = 4 * PATH_MAX, CONNECT_MS = 10000, SILENCE_S = 30 };
 enum { HTTP_MULTIPLE_CHOICES = 300, HTTP_NOT_FOUND = 404 };
@@ -388,17 +389,17 @@ static void entry_visit(struct listing *listing, struct bytes entry)
 {
     const struct bytes prefix = bytes_string(listing->location->prefix);
     char size[32], time[40];
-    struct tm civil = {0};
+    int64_t us = 0;
     member_copy(entry, "Key", listing->after, sizeof listing->after);
     member_copy(entry, "Size", size, sizeof size);
     member_copy(entry, "LastModified", time, sizeof time);
 
     /* An object of unknown age must never look old. */
-    const bool has_time = strptime(time, "%Y-%m-%dT%H:%M:%S", &civil) != NULL;
+    const bool has_time = timestamp_parse(bytes_string(time), &us) == NULL && us >= 0;
     if (bytes_have_prefix(bytes_string(listing->after), prefix))
         listing->visit(listing->user, &(struct object_entry){
                                           listing->after + prefix.size, strtoull(size, NULL, 10),
-                                          has_time ? (uint64_t)timegm(&civil) : UINT64_MAX});
+                                          has_time ? (uint64_t)us / 1000000 : UINT64_MAX});
 }
 
 /* Returns whether further pages follow. */

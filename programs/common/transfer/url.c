@@ -86,14 +86,6 @@ static void result_append(char *result, size_t size, struct buffer *out)
     curl_free(result);
 }
 
-void url_escape(struct bytes text, struct buffer *out)
-{
-    if (text.size == 0) /* libcurl would call strlen */
-        return;
-    char *escaped = curl_easy_escape(NULL, (const char *)text.data, (int)text.size);
-    result_append(escaped, bytes_string(escaped).size, out);
-}
-
 void url_unescape(struct bytes text, struct buffer *out)
 {
     int size = 0;

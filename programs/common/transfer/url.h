@@ -1,8 +1,9 @@
-/* URLs (RFC 3986), parsed, resolved and percent-encoded by libcurl. */
+/* URLs (RFC 3986), parsed and resolved by libcurl. */
 #ifndef PAWL_TRANSFER_URL_H
 #define PAWL_TRANSFER_URL_H
 
 #include "proto/base/arena.h"
+#include "proto/text/url_escape.h"
 
 /* All strings are in the arena. */
 struct url {
@@ -19,8 +20,6 @@ struct bytes url_without_query(const char *text);
 /* Returns `text` without its fragment and with `query` added to its own; NULL: out of memory. */
 const char *url_with_query(struct arena *arena, struct bytes text, struct bytes query);
 
-/* Appends `text` with everything but the unreserved characters percent-encoded. */
-void url_escape(struct bytes text, struct buffer *out);
 void url_unescape(struct bytes text, struct buffer *out);
 /* Appends "name=value" to a query or a form, after "&" unless `out` is empty. */
 void url_pair_append(struct bytes name, struct bytes value, struct buffer *out);

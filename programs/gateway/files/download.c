@@ -1,4 +1,5 @@
 /* Sends and deletes files. One chunk is read while the previous one is sent. */
+#include <ctype.h>
 #include <microhttpd.h>
 #include <stdio.h>
 
@@ -7,6 +8,7 @@
 #include "programs/gateway/files/file_job.h"
 #include "programs/gateway/http/connection.h"
 #include "programs/gateway/http/reply.h"
+#include "proto/text/url_escape.h"
 
 #include "programs/gateway/files/handlers.def"
 
@@ -70,20 +72,15 @@ static void chunk_wanted(struct request *request)
 static void disposition_add(struct request *request, const char *name)
 {
     char text[4 * FILE_NAME_BYTES_MAX + 64], plain[FILE_NAME_BYTES_MAX + 1] = "";
-    char escaped[3 * FILE_NAME_BYTES_MAX + 1];
-    size_t size = 0;
-    for (size_t i = 0; name[i] != '\0'; i++) {
-        const unsigned char byte = (unsigned char)name[i];
-        const bool is_letter = (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z');
-        const bool is_safe = is_letter || strchr("0123456789.-_", byte) != NULL;
-        plain[i] = (char)(is_safe || byte == ' ' ? byte : '_');
-        size += (size_t)(is_safe ? snprintf(escaped + size, 2, "%c", byte)
-                                 : snprintf(escaped + size, 4, "%%%02X", byte));
-    }
-    escaped[size] = '\0';
+    struct buffer escaped = {};
+    url_escape(bytes_string(name), &escaped);
+    for (size_t i = 0; name[i] != '\0'; i++)
+        plain[i] = isalnum((uint8_t)name[i]) || strchr(".- ", name[i]) != NULL ? name[i] : '_';
 
-    snprintf(text, sizeof text, "attachment; filename=\"%s\"; filename*=UTF-8''%s", plain, escaped);
-    request_add_header(request, "Content-Disposition", text);
+    snprintf(text, sizeof text, "attachment; filename=\"%s\"; filename*=UTF-8''%.*s", plain,
+             (int)escaped.size, (const char *)escaped.data);
+    request_add_header(request, "Content-Disposition", escaped.is_failed ? "attachment" : text);
+    buffer_done(&escaped);
 }
 
 /* Whatever the file contains, a browser must not run it with the console's origin. */

@@ -16,6 +16,7 @@
 #include "proto/text/json.h"
 #include "proto/value/counted.h"
 #include "runtime/clock.h"
+#include "workflow/time/timestamp.h"
 
 void reply_headers_add(struct request *request, const char *content_type)
 {
@@ -287,10 +288,10 @@ bool request_validate(struct request *request, struct bytes value)
 /* Returns the seconds until an RFC 3339 timestamp in UTC, rounded up; 0 if it is none or past. */
 static uint32_t seconds_until(const char *timestamp)
 {
-    struct tm civil = {0};
-    if (timestamp == NULL || strptime(timestamp, "%Y-%m-%dT%H:%M:%S", &civil) == NULL)
+    int64_t us;
+    if (timestamp == NULL || timestamp_parse(bytes_string(timestamp), &us) != NULL)
         return 0;
-    const time_t left = timegm(&civil) + 1 - (time_t)(clock_wall_ms() / 1000);
+    const int64_t left = us / 1000000 + 1 - (int64_t)(clock_wall_ms() / 1000);
     return left > 0 ? (uint32_t)left : 0;
 }
 

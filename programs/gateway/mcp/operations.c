@@ -8,6 +8,7 @@
 #include "programs/gateway/http/forward.h"
 #include "programs/gateway/http/state.h"
 #include "proto/text/json.h"
+#include "proto/text/url_escape.h"
 
 struct route operation_route(const struct request *request, struct bytes operation_id)
 {
@@ -157,11 +158,7 @@ static void query_add(const char *name, struct bytes value, struct buffer *query
     text_append(query, "&");
     text_append(query, name);
     text_append(query, "=");
-    for (size_t i = 0; i < value.size; i++) {
-        char escape[4];
-        snprintf(escape, sizeof escape, "%%%02X", value.data[i]);
-        text_append(query, escape);
-    }
+    url_escape(value, query);
 }
 
 /* Turns the argument into the text of its parameter, which the operation then validates. */

@@ -3,7 +3,6 @@
  * The leader makes the events and their IDs. The gateway asks for the next page only when the
  * client has taken the last one, so a stalled reader costs one page here, and nothing elsewhere.
  */
-#include <ctype.h>
 #include <stdio.h>
 
 #include "programs/gateway/base/fields.h"
@@ -15,6 +14,7 @@
 #include "programs/gateway/service/handlers.def"
 #include "proto/base/limits.h"
 #include "proto/text/json.h"
+#include "proto/text/url_escape.h"
 #include "runtime/clock.h"
 #include "workflow/time/time.h"
 
@@ -205,14 +205,7 @@ static void segment_write(const char *text, struct buffer *out)
 {
     if (list_has(".,..", bytes_string(text)))
         text_append(out, ";");
-    for (const uint8_t *at = (const uint8_t *)text; *at != '\0'; at++) {
-        char escape[4];
-        snprintf(escape, sizeof escape, "%%%02X", *at);
-        if (isalnum(*at) || strchr("-._~", *at) != NULL)
-            buffer_append(out, at, 1);
-        else
-            text_append(out, escape);
-    }
+    url_escape(bytes_string(text), out);
 }
 
 static void token_reply(struct request *request, const char *token, uint64_t expires_ms)

@@ -2,6 +2,7 @@
 #include <math.h>
 
 #include "proto/base/utf8.h"
+#include "proto/text/url_escape.h"
 #include "workflow/expression/builtins/builtin.h"
 #include "workflow/expression/data/failure.h"
 #include "workflow/expression/data/number.h"
@@ -78,20 +79,14 @@ static void append_html(struct text *text, struct bytes bytes)
     append_replaced(text, bytes, "<>&'\"", entities);
 }
 
-static bool is_unreserved(uint8_t byte)
-{
-    return (byte >= '0' && byte <= '9') || (byte >= 'a' && byte <= 'z') ||
-           (byte >= 'A' && byte <= 'Z') || byte == '-' || byte == '_' || byte == '.' || byte == '~';
-}
-
 static void append_uri(struct text *text, struct bytes bytes)
 {
-    static const char digits[] = "0123456789ABCDEF";
-    for (size_t i = 0; i < bytes.size; i++) {
-        const uint8_t byte = bytes.data[i];
-        const uint8_t escape[3] = {'%', (uint8_t)digits[byte >> 4], (uint8_t)digits[byte & 15]};
-        text_append(text, is_unreserved(byte) ? bytes_of(&byte, 1) : bytes_of(escape, 3));
-    }
+    struct buffer escaped = {};
+    url_escape(bytes, &escaped);
+
+    text_append(text, buffer_bytes(&escaped));
+    text->is_failed |= escaped.is_failed;
+    buffer_done(&escaped);
 }
 
 static bool append_sh_word(struct text *text, struct datum word)
