@@ -17,6 +17,12 @@ func (o obliging) exec(_ context.Context, query string, _ ...any) (int64, error)
 	return 1, nil
 }
 
+func (obliging) isSQLite(context.Context) (bool, error) { return true, nil }
+
+func (obliging) commit(context.Context) error { return nil }
+
+func (obliging) rollback(context.Context) {}
+
 func TestOnceStoresNoResultOfWorkThatHasSeenItsCancellation(t *testing.T) {
 	for _, looks := range []bool{false, true} {
 		var step Step[int]
@@ -24,7 +30,8 @@ func TestOnceStoresNoResultOfWorkThatHasSeenItsCancellation(t *testing.T) {
 		ctx = step.watchCancellation(ctx)
 		tx := obliging{statements: new(strings.Builder)}
 
-		_, err := onceIn(ctx, tx, true, step, func() (bool, error) {
+		begin := func() (any, transaction, error) { return nil, tx, nil }
+		_, err := onceIn(ctx, begin, step, func(any) (bool, error) {
 			cancel()
 			return looks && ctx.Err() != nil, nil
 		})

@@ -11,8 +11,8 @@ import (
 )
 
 // An attempt first inserts its key. The database makes an overlapping attempt wait for that row, so
-// only one of them does the work. A savepoint removes the key and the writes together, even if the
-// caller ignores the error and commits. tests/sdk/transactions/README.md explains the statements.
+// only one of them does the work. The helper owns the transaction, so that no handler can return
+// its result without a commit. tests/sdk/transactions/README.md explains the statements.
 const (
 	readSQL        = "select digest, attempt, result from pawl_results where step_key = $1"
 	sqliteClaimSQL = "insert into pawl_results (step_key, digest, attempt) values ($1, $2, $3) " +
@@ -38,7 +38,7 @@ returning set_config('lock_timeout', (select wait from previous), true),
   pg_try_advisory_xact_lock_shared(1885435756, hashtext(step_key))`
 	storeSQL = `
 insert into pawl_results (step_key, digest, attempt, result)
-select $1, $2, $3, $4 where txid_current_if_assigned() is not null
+values ($1, $2, $3, $4)
 on conflict (step_key) do update set result = excluded.result`
 	blockerSQL = `
 select coalesce(min(concat_ws(', ', 'the PostgreSQL session ' || pid, host(client_addr),
@@ -50,108 +50,97 @@ where locktype = 'advisory' and datname = current_database()
 	sqlStateLockTimeout = "55P03"
 )
 
-// Once calls work unless an attempt of this step has committed, and returns the stored result. That
+// Once commits work unless an attempt of this step has done so, and returns the stored result. That
 // passes through JSON in every attempt. The error is a [*StepError] if the step's key was used with
 // other arguments, or another attempt holds it for too long.
 //
-// tx belongs to PostgreSQL or SQLite, and work must write through it. The caller commits it, with a
-// row of the table pawl_results. Calls to other services are not covered.
+// db belongs to PostgreSQL or SQLite. Once begins a transaction, through which work must write, and
+// commits it with a row of the table pawl_results. Calls to other services are not covered.
 func Once[Input, Output any](
-	ctx context.Context, tx *sql.Tx, step Step[Input], work func() (Output, error),
-) (output Output, err error) {
-	// A transaction does not reveal its driver. SQLite truncates this number, and PostgreSQL rounds.
-	var number int
-	if err := tx.QueryRowContext(ctx, "select cast(1.5 as integer)").Scan(&number); err != nil {
-		return output, err
-	}
-	return onceIn(ctx, sqlTransaction{tx}, number == 1, step, work)
-}
-
-// OncePgx is [Once] for a pgx.Tx.
-func OncePgx[Rows PgxRows, Input, Output any](
-	ctx context.Context, tx PgxTx[Rows], step Step[Input], work func() (Output, error),
+	ctx context.Context, db SQLDatabase, step Step[Input], work func(*sql.Tx) (Output, error),
 ) (Output, error) {
-	return onceIn(ctx, pgxTransaction[Rows]{tx}, false, step, work)
+	begin := func() (*sql.Tx, transaction, error) {
+		tx, err := db.BeginTx(ctx, nil)
+		return tx, sqlTransaction{tx}, err
+	}
+	return onceIn(ctx, begin, step, work)
 }
 
-func onceIn[Input, Output any](
-	ctx context.Context, tx transaction, isSQLite bool, step Step[Input],
-	work func() (Output, error),
+// OncePgx is [Once] for a pool or a connection of pgx.
+func OncePgx[Tx PgxTx[Rows], Rows PgxRows, Input, Output any](
+	ctx context.Context, db PgxDatabase[Tx], step Step[Input], work func(Tx) (Output, error),
 ) (output Output, err error) {
+	if _, isTransaction := db.(PgxTx[Rows]); isTransaction { // Its Begin only sets a savepoint.
+		return output, &StepError{
+			Type: "configuration", NonRetryable: true, Effect: EffectUnknown,
+			Detail: "OncePgx begins and commits its own transaction; pass the pool",
+		}
+	}
+
+	begin := func() (Tx, transaction, error) {
+		tx, err := db.Begin(ctx)
+		return tx, pgxTransaction[Rows]{tx}, err
+	}
+	return onceIn(ctx, begin, step, work)
+}
+
+func onceIn[Tx, Input, Output any](
+	ctx context.Context, begin func() (Tx, transaction, error), step Step[Input],
+	work func(Tx) (Output, error),
+) (Output, error) {
+	var none, output Output
 	own, err := claimOf(step)
 	if err != nil {
-		return output, err
+		return none, err
 	}
-	call := onceCall{claim: own, step: step.StepInfo, tx: tx, isSQLite: isSQLite}
-	decodeResult := func(text []byte) error {
+
+	err = inTransaction(ctx, begin, func(handle Tx, tx transaction) error {
+		call := onceCall{claim: own, step: step.StepInfo, tx: tx}
+		text, err := call.resultOf(ctx, func() (any, error) {
+			result, err := work(handle)
+			if err == nil { // A retry would return a partial result.
+				err = step.checkNotStopped()
+			}
+			return &result, err
+		})
+		if err != nil {
+			return err
+		}
 		if err := decodePayload(text, &output); err != nil {
 			return fmt.Errorf("pawl: the stored result does not match its type: %w", err)
 		}
 		return nil
-	}
-
-	err = inSavepoint(ctx, tx, func() error {
-		if err := call.insertKey(ctx); err != nil {
-			return err
-		}
-		result, err := work()
-		if err != nil {
-			return err
-		}
-		if err := step.checkNotStopped(); err != nil { // A retry would return the partial result.
-			return err
-		}
-		text, err := call.store(ctx, &result)
-		if err != nil {
-			return err
-		}
-		return decodeResult(text)
 	})
 
-	switch err {
-	case errKeyLocked:
-		err = call.lockedError(ctx)
-	case errKeyCommitted:
-		var text []byte
-		if text, err = call.storedResult(ctx); err == nil {
-			err = decodeResult(text)
-		}
+	if err == errKeyLocked {
+		err = inTransaction(ctx, begin, func(_ Tx, tx transaction) error {
+			return onceCall{claim: own, tx: tx}.lockedError(ctx)
+		})
 	}
-	return output, err
+	if err != nil {
+		return none, err
+	}
+	return output, nil
 }
 
-// These errors leave the savepoint. Its rollback restores the connection's settings, and PostgreSQL
-// answers no query after a lock timeout until then.
-var (
-	errKeyCommitted = errors.New("pawl: the key is committed")
-	errKeyLocked    = errors.New("pawl: the key is locked")
-)
+// errKeyLocked leaves the transaction, because PostgreSQL answers no query until it is rolled back.
+var errKeyLocked = errors.New("pawl: the key is locked")
 
-// inSavepoint rolls back after an error, a panic or runtime.Goexit.
-func inSavepoint(ctx context.Context, tx transaction, f func() error) error {
-	if _, err := tx.exec(ctx, "savepoint pawl_once"); err != nil {
+// inTransaction rolls back after an error, a panic or runtime.Goexit. The drivers return an error
+// if PostgreSQL answers the commit with a rollback.
+func inTransaction[Tx any](
+	ctx context.Context, begin func() (Tx, transaction, error), f func(Tx, transaction) error,
+) error {
+	handle, tx, err := begin()
+	if err != nil {
 		return err
 	}
+	defer tx.rollback(context.WithoutCancel(ctx))
 
-	isReleased := false
-	defer func() {
-		if isReleased {
-			return
-		}
-		ctx := context.Background() // The caller's may be cancelled.
-		if _, err := tx.exec(ctx, "rollback to savepoint pawl_once"); err != nil {
-			tx.abort(ctx) // Rows that the work has left open would only delay its commit.
-			return
-		}
-		_, _ = tx.exec(ctx, "release savepoint pawl_once")
-	}()
-
-	if err := f(); err != nil {
+	if err := f(handle, tx); err != nil {
 		return err
 	}
-	_, err := tx.exec(ctx, "release savepoint pawl_once")
-	isReleased = err == nil
-	return err
+	return tx.commit(ctx)
 }
 
 // claim is a row of pawl_results, without its result.
@@ -186,7 +175,31 @@ type onceCall struct {
 	isSQLite bool
 }
 
-func (c onceCall) insertKey(ctx context.Context) (err error) {
+// resultOf returns the JSON of the stored result, or else of that of work.
+func (c onceCall) resultOf(ctx context.Context, work func() (any, error)) (_ []byte, err error) {
+	if c.isSQLite, err = c.tx.isSQLite(ctx); err != nil {
+		return nil, err
+	}
+	isInserted, err := c.insertKey(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if !isInserted {
+		return c.storedResult(ctx)
+	}
+
+	result, err := work()
+	if err != nil {
+		return nil, err
+	}
+	return c.store(ctx, result)
+}
+
+func (c onceCall) insertKey(ctx context.Context) (isInserted bool, err error) {
+	if _, err := c.tx.exec(ctx, "savepoint pawl_once"); err != nil {
+		return false, err
+	}
+
 	var count int64
 	if c.isSQLite {
 		count, err = c.tx.exec(ctx, sqliteClaimSQL, c.key, c.digest, c.attempt)
@@ -196,12 +209,9 @@ func (c onceCall) insertKey(ctx context.Context) (err error) {
 
 	var coded interface{ SQLState() string }
 	if errors.As(err, &coded) && coded.SQLState() == sqlStateLockTimeout {
-		return errKeyLocked
+		return false, errKeyLocked
 	}
-	if err == nil && count == 0 {
-		return errKeyCommitted
-	}
-	return err
+	return count == 1, err
 }
 
 func (c onceCall) timeout() string {
@@ -225,6 +235,10 @@ func (c onceCall) store(ctx context.Context, result any) ([]byte, error) {
 		return nil, err
 	}
 
+	// This fails if the work has ended the transaction.
+	if _, err := c.tx.exec(ctx, "release savepoint pawl_once"); err != nil {
+		return nil, err
+	}
 	if c.isSQLite {
 		_, err = c.tx.exec(ctx, sqliteStoreSQL, string(text), c.key)
 	} else {

@@ -5,9 +5,20 @@ import (
 	"database/sql"
 )
 
-// PgxTx is the part of pgx.Tx that [OncePgx] uses. A connection or a pool does not implement it.
+// SQLDatabase is the part of [sql.DB] and [sql.Conn] that [Once] uses.
+type SQLDatabase interface {
+	BeginTx(ctx context.Context, options *sql.TxOptions) (*sql.Tx, error)
+}
+
+// PgxDatabase is the part of pgxpool.Pool and pgx.Conn that [OncePgx] uses.
+type PgxDatabase[Tx any] interface {
+	Begin(ctx context.Context) (Tx, error)
+}
+
+// PgxTx is the part of pgx.Tx that [OncePgx] uses.
 type PgxTx[Rows PgxRows] interface {
 	Query(ctx context.Context, sql string, args ...any) (Rows, error)
+	Commit(ctx context.Context) error
 	Rollback(ctx context.Context) error
 }
 
@@ -25,8 +36,10 @@ type transaction interface {
 	exec(ctx context.Context, text string, values ...any) (int64, error)
 	// scan reads the one row of a query.
 	scan(ctx context.Context, text, key string, columns ...any) error
-	// abort makes the caller's commit fail.
-	abort(ctx context.Context)
+	isSQLite(ctx context.Context) (bool, error)
+	commit(ctx context.Context) error
+	// rollback does nothing after a commit.
+	rollback(ctx context.Context)
 }
 
 type sqlTransaction struct{ tx *sql.Tx }
@@ -43,7 +56,16 @@ func (t sqlTransaction) scan(ctx context.Context, text, key string, columns ...a
 	return t.tx.QueryRowContext(ctx, text, key).Scan(columns...)
 }
 
-func (t sqlTransaction) abort(context.Context) { _ = t.tx.Rollback() }
+// A transaction does not reveal its driver. SQLite truncates this number, and PostgreSQL rounds.
+func (t sqlTransaction) isSQLite(ctx context.Context) (bool, error) {
+	var number int
+	err := t.tx.QueryRowContext(ctx, "select cast(1.5 as integer)").Scan(&number)
+	return number == 1, err
+}
+
+func (t sqlTransaction) commit(context.Context) error { return t.tx.Commit() }
+
+func (t sqlTransaction) rollback(context.Context) { _ = t.tx.Rollback() }
 
 type pgxTransaction[Rows PgxRows] struct{ tx PgxTx[Rows] }
 
@@ -78,4 +100,8 @@ func (t pgxTransaction[Rows]) scan(ctx context.Context, text, key string, column
 	return sql.ErrNoRows
 }
 
-func (t pgxTransaction[Rows]) abort(ctx context.Context) { _ = t.tx.Rollback(ctx) }
+func (t pgxTransaction[Rows]) isSQLite(context.Context) (bool, error) { return false, nil }
+
+func (t pgxTransaction[Rows]) commit(ctx context.Context) error { return t.tx.Commit(ctx) }
+
+func (t pgxTransaction[Rows]) rollback(ctx context.Context) { _ = t.tx.Rollback(ctx) }

@@ -17,19 +17,22 @@ INTENDED_BREAKS = {
         f'has JacksonCodec.JacksonCodec({JACKSON_2}): ',
     ),
 }
-# The names of `uses` and of the single options, with all their facts. In TypeScript, the root now
-# exports the declarations of functions under some of them; `functions` still checks those.
+# The names of `uses`, of the single options and of the earlier `once`, with all their facts. In
+# TypeScript, the root now exports the declarations of functions under some of them; `functions`
+# still checks those.
 REMOVED = {
     'python': (r'pawl\.(workflow|WorkflowFunction|Context\.(all|race)|Operation\.(parts|__init__)'
                r'|testing\.(run|replay|FinishedRun))\b|pawl\.Context: .*Combinators'
-               r'|pawl\.Worker\.__init__\(workflows\): .*WorkflowFunction'),
+               r'|pawl\.Worker\.__init__\(workflows\): .*WorkflowFunction|pawl\.once\b'),
     'typescript': (r'index\.(workflow|step|signal|human|child|Context|Operation|Decision|Declar\w+'
                    r'|(Step|Human|Workflow)Options|WorkflowFunction)\b'
                    r'|testing\.(run|replay|FinishedRun)\b|.*~code\b|.*continueWith\(1\)'
                    r'|(index\.Worker(\(0\)|Options)\.workflows<0>|testing\.replayOpenRuns\(1\)<0>)'
-                   r'\.(name|version|definition)\b'),
+                   r'\.(name|version|definition)\b'
+                   r'|index\.(once|PostgresConnection|(Prisma|Drizzle)Transaction)\b'),
+    'go': r'pawl\.(Once|OncePgx|PgxTx)\b',
     'java': (r'JacksonCodec\.exact\b|function\.FunctionOptions\.(exactValues|lastingCancel)\b'
-             r'|test\.ExactValues\b'),
+             r'|test\.ExactValues\b|Once(\.run|\$Work)\b'),
 }
 # A file of the released SDK, a pattern, its replacement, and the break that must be reported.
 CHANGES = {

@@ -32,11 +32,9 @@ export const convertPage = step(
     const text = (await pagesOf(documentId))[number - 1];
     const html = `<p>${text.replace(/[&<]/g, (each) => `&#${each.charCodeAt(0)};`)}</p>`;
 
-    await db.transaction((tx) =>
-      once(tx, attempt, async () => {
-        await tx.insert(pages).values({ documentId, number, html });
-      }),
-    );
+    await once(db, attempt, async (tx) => {
+      await tx.insert(pages).values({ documentId, number, html });
+    });
   },
   options,
 );

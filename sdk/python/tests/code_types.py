@@ -87,7 +87,7 @@ class Service:
     @pawl.step("both")
     @pawl.plain
     def both(self, name: str, step: pawl.Step[str]) -> int:
-        return pawl.once(None, step, lambda: len(name))
+        return pawl.once(None, step, lambda _: len(name))
 
     @pawl.plain
     def weigh(self, name: str) -> float:

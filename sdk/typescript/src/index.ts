@@ -40,11 +40,7 @@ export { Client, type ClientOptions } from './node/client.js';
 export type { ConnectionOptions, HttpAgent, TlsOptions } from './node/options.js';
 export { type LogFields, logFields } from './worker/context.js';
 export { once, type SqliteConnection } from './worker/once.js';
-export type {
-  DrizzleTransaction,
-  PostgresConnection,
-  PrismaTransaction,
-} from './worker/once-connections.js';
+export type { DrizzleDatabase, PostgresPool, PrismaDatabase } from './worker/once-connections.js';
 export type {
   Handler,
   Middleware,

@@ -29,7 +29,7 @@ test.each([false, true])('a late result counts without the signal, inline: %s', 
 
 test('once stores no result of work that has seen its cancellation', async () => {
   using database = new DatabaseSync(':memory:');
-  database.exec('create table pawl_results (step_key primary key, digest, attempt, result); begin');
+  database.exec('create table pawl_results (step_key primary key, digest, attempt, result)');
   const stored = () => database.prepare('select result from pawl_results').all();
 
   await calls((own) => once(database, own, () => (own.signal.aborted ? 20 : 100)));

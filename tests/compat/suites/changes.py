@@ -180,4 +180,8 @@ CHANGES: tuple[Change, ...] = (
         'function-endings::is rejected inside a shield': 'not run',
         'function-defaults::only the new version unwinds, unless it passes false': 'failed',
     }),
+    Change('`once` returned a result whose transaction was rolled back afterwards.', {
+        'test_once::*': 'failed',
+        'once::*': 'failed',
+    }),
 )

@@ -36,7 +36,7 @@ def charge(step: pawl.Step[Any]) -> None:
 
 @pawl.step('invoice')
 def invoice(step: pawl.Step[Any]) -> None:
-    def work() -> None:
+    def work(db: sqlite3.Connection) -> None:
         if MISTAKE == 'beside-once':
             Path(f'payment-{uuid.uuid4()}').touch()
         else:
@@ -46,7 +46,7 @@ def invoice(step: pawl.Step[Any]) -> None:
         db.execute('create table if not exists invoices (amount)')
         db.execute('create table if not exists pawl_results (step_key primary key, digest, '
                    'attempt, result)')
-        pawl.once(db, step, work)
+    pawl.once(lambda: sqlite3.connect('books.db', timeout=60), step, work)
 
 
 @pawl.step('ship')

@@ -11,6 +11,7 @@ const require = createRequire(import.meta.url); // Unlike an import, it follows 
 const isSqlite = env.DATABASE.startsWith('/');
 const db = isSqlite && new (require('libsql'))(env.DATABASE, { timeout: 600_000 });
 const pool = !isSqlite && new (require('pg').Pool)({ connectionString: env.DATABASE });
+if (pool) pool.on('error', () => undefined);
 const execute = (client, text) => (isSqlite ? client.exec(text) : client.query(text));
 
 function book(client, amount) {
@@ -24,60 +25,48 @@ function book(client, amount) {
   return isSqlite ? finish() : written.then(finish);
 }
 
-async function deposit(step) {
-  const client = await pool.connect();
-  try {
-    await client.query('begin');
-    const receipt = await once(client, step, () => book(client, step.input.amount));
-    await client.query('commit');
-    return receipt;
-  } catch (error) {
-    await client.query('rollback');
-    throw error;
-  } finally {
-    client.release();
-  }
-}
+const database = db || pool;
 
-// With SQLite, nothing is awaited.
-function depositInSqlite(step) {
-  return db.transaction(() => once(db, step, () => book(db, step.input.amount)))();
+function deposit(step) {
+  return once(database, step, (tx) => book(tx, step.input.amount));
 }
 
 async function careless(step) {
-  const { mistake, amounts } = step.input;
-  const client = db || (await pool.connect());
-  const bookOnce = (amount) => once(client, step, () => book(client, amount));
-  if (mistake === 'no transaction') return bookOnce(amounts[0]);
-
-  let end = mistake === 'no commit' ? 'rollback' : 'commit';
-  await execute(client, 'begin');
-  try {
-    for (const amount of amounts) await bookOnce(amount);
-  } catch (error) {
-    if (error instanceof RangeError) return;
-    end = 'rollback';
-    throw error;
-  } finally {
-    await execute(client, end);
-    client.release?.();
+  const failSilently = (tx) => tx.query('select 1 / 0').catch(() => undefined);
+  async function work(tx) {
+    await book(tx, 1);
+    if (step.input === 'ignored failure') await failSilently(tx);
+    // This is not awaited, and its second statement falls between the helper's last and the commit.
+    if (step.input === 'late failure')
+      tx.query('select 1')
+        .then(() => tx.query('select 2'))
+        .then(() => failSilently(tx));
   }
+
+  if (step.input === 'open transaction') {
+    const client = db || (await pool.connect());
+    await execute(client, 'begin');
+    try {
+      await once(client, step, work);
+    } finally {
+      await execute(client, 'commit');
+      client.release?.();
+    }
+  }
+  await once(database, step, isSqlite ? (tx) => book(tx, 1) : work);
+  if (step.input === 'two calls') await once(database, step, (tx) => book(tx, 2));
 }
 
 async function fallible(step) {
-  const client = db || (await pool.connect());
-  const fail = () => (step.input === 'database' ? book(client, 1001) : interrupt(step.input));
-  const work = isSqlite ? () => book(client, 2) && fail() : () => book(client, 2).then(fail);
+  const fail = (tx) => (step.input === 'database' ? book(tx, 1001) : interrupt(step.input));
+  const work = (tx) => (isSqlite ? book(tx, 2) && fail(tx) : book(tx, 2).then(() => fail(tx)));
 
-  await execute(client, 'begin');
-  await book(client, 1);
+  await book(database, 1);
   try {
-    await once(client, step, work);
+    await once(database, step, work);
   } catch {
-    await book(client, 3);
+    await book(database, 3);
   }
-  await execute(client, 'commit');
-  client.release?.();
 }
 
 // This schema adds a value that differs in each attempt.
@@ -85,7 +74,7 @@ const validate = (input) => ({ value: { ...input, trace: randomUUID() } });
 
 const worker = new Worker();
 worker.use(aroundHandler);
-worker.step('deposit', { '~standard': { validate } }, isSqlite ? depositInSqlite : deposit);
+worker.step('deposit', { '~standard': { validate } }, deposit);
 worker.step('careless', careless);
 worker.step('fallible', fallible);
 await worker.run();

@@ -2,7 +2,7 @@
 import os
 import sqlite3
 import uuid
-from contextlib import closing, suppress
+from contextlib import closing, nullcontext, suppress
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -21,12 +21,10 @@ class Deposit:
     trace: uuid.UUID = field(default_factory=uuid.uuid4)  # differs in each attempt
 
 
-def connect(autocommit: bool = False) -> Any:
+def connect() -> Any:
     if DATABASE.startswith("/"):
-        return sqlite3.connect(DATABASE, timeout=600, isolation_level=None if autocommit else "")
-    db = psycopg2.connect(DATABASE, cursor_factory=psycopg2.extras.RealDictCursor)
-    db.autocommit = autocommit
-    return db
+        return sqlite3.connect(DATABASE, timeout=600)
+    return psycopg2.connect(DATABASE, cursor_factory=psycopg2.extras.RealDictCursor)
 
 
 def book(db: Any, amount: int) -> dict[str, str]:
@@ -40,34 +38,38 @@ def book(db: Any, amount: int) -> dict[str, str]:
 
 @worker.step("deposit")
 def deposit(step: pawl.Step[Deposit]) -> dict[str, str]:
-    with closing(connect()) as db, db:  # commits at the end of the block
-        return pawl.once(db, step, lambda: book(db, step.input.amount))
+    return pawl.once(connect, step, lambda db: book(db, step.input.amount))
 
 
 @worker.step("careless")
-def careless(step: pawl.Step[Any]) -> None:
-    mistake = step.input["mistake"]
-    with closing(connect(autocommit=mistake == "no transaction")) as db:
-        with suppress(ValueError):
-            for amount in step.input["amounts"]:
-                pawl.once(db, step, lambda amount=amount: book(db, amount))
-        if mistake != "no commit":
-            db.commit()
+def careless(step: pawl.Step[str]) -> None:
+    def work(db: Any) -> None:
+        book(db, 1)
+        if step.input == "ignored failure":
+            with suppress(psycopg2.Error):
+                book(db, 1001)
+
+    with closing(connect()) as db:
+        pawl.once(db if step.input == "open transaction" else connect, step, work)
+    if step.input == "two calls":
+        pawl.once(connect, step, work)
 
 
 @worker.step("fallible")
 def fallible(step: pawl.Step[str]) -> None:
-    def work() -> None:
+    def work(db: Any) -> None:
         book(db, 2)
         if step.input == "database":
             book(db, 1001)
         interrupt(step.input)
 
-    with closing(connect()) as db, db:
-        book(db, 1)
+    with closing(connect()) as db:  # It is lent to the helper, like that of a pool.
+        with db:
+            book(db, 1)
         with suppress(BaseException):
-            pawl.once(db, step, work)
-        book(db, 3)
+            pawl.once(lambda: nullcontext(db), step, work)
+        with db:
+            book(db, 3)
 
 
 worker.run()

@@ -8,7 +8,7 @@ from urllib.parse import unquote, urlsplit
 import django
 import pawl
 from django.conf import settings
-from django.db import close_old_connections, connection, models, transaction
+from django.db import DatabaseError, close_old_connections, connection, models, transaction
 from gates import around_handler, interrupt, reach
 
 url = urlsplit(os.environ["DATABASE"])
@@ -51,25 +51,27 @@ def renew_connections(step: pawl.Step):
 
 
 @worker.step("deposit")
-@transaction.atomic
 def deposit(step: pawl.Step) -> dict[str, str]:
-    return pawl.once(connection, step, lambda: book(step.input["amount"]))
+    return pawl.once(connection, step, lambda _: book(step.input["amount"]))
 
 
 @worker.step("careless")
-def careless(step: pawl.Step[Any]) -> None:
-    mistake = step.input["mistake"]
-    with nullcontext() if mistake == "no transaction" else transaction.atomic():
-        with suppress(ValueError):
-            for amount in step.input["amounts"]:
-                pawl.once(connection, step, lambda amount=amount: book(amount))
-        transaction.set_rollback(mistake == "no commit")
+def careless(step: pawl.Step[str]) -> None:
+    def work(_: Any) -> None:
+        book(1)
+        if step.input == "ignored failure":
+            with suppress(DatabaseError), connection.cursor() as cursor:
+                cursor.execute("select 1 / 0")
+
+    with transaction.atomic() if step.input == "open transaction" else nullcontext():
+        pawl.once(connection, step, work)
+    if step.input == "two calls":
+        pawl.once(connection, step, work)
 
 
 @worker.step("fallible")
-@transaction.atomic
 def fallible(step: pawl.Step[str]) -> None:
-    def work() -> None:
+    def work(_: Any) -> None:
         book(2)
         transaction.on_commit(lambda: book(4))
         if step.input == "database":

@@ -2,11 +2,10 @@
 import os
 import uuid
 from contextlib import suppress
-from typing import Any
 
 import pawl
 from gates import around_handler, interrupt, reach
-from sqlalchemy import create_engine, text
+from sqlalchemy import Connection, create_engine, event, text
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column, sessionmaker
 
@@ -46,17 +45,18 @@ def book(session: Session, amount: int) -> dict[str, str]:
 
 @worker.step("deposit")
 def deposit(step: pawl.Step) -> dict[str, str]:
-    with sessions.begin() as session:
-        return pawl.once(session, step, lambda: book(session, step.input["amount"]))
+    return pawl.once(sessions, step, lambda session: book(session, step.input["amount"]))
 
 
 @worker.step("withdraw")
 def withdraw(step: pawl.Step) -> None:
-    with sessions.begin() as session:
+    def work(session: Session) -> None:
         try:
-            pawl.once(session, step, lambda: debit(session, step))
+            debit(session, step)
         except DBAPIError as error:
             raise pawl.StepError(str(error), effect="none", temporary=True) from error
+
+    pawl.once(sessions, step, work)
 
 
 def debit(session: Session, step: pawl.Step) -> None:
@@ -67,31 +67,38 @@ def debit(session: Session, step: pawl.Step) -> None:
 
 @worker.step("withdraw.plain")
 def withdraw_plain(step: pawl.Step) -> None:
-    with sessions.begin() as session:
-        pawl.once(session, step, lambda: debit(session, step))
+    pawl.once(sessions, step, lambda session: debit(session, step))
+
+
+def fail_silently(session: Session) -> None:
+    with suppress(DBAPIError):
+        session.execute(text("select 1 / 0"))
 
 
 @worker.step("careless")
-def careless(step: pawl.Step[Any]) -> None:
-    mistake = step.input["mistake"]
-    options = {"isolation_level": "AUTOCOMMIT"} if mistake == "no transaction" else {}
-    with Session(engine.execution_options(**options)) as session:
-        with suppress(ValueError):
-            for amount in step.input["amounts"]:
-                pawl.once(session, step, lambda amount=amount: book(session, amount))
-        if mistake != "no commit":
-            session.commit()
+def careless(step: pawl.Step[str]) -> None:
+    def work(session: Session) -> None:
+        book(session, 1)
+        session.flush()
+        if step.input == "ignored failure":
+            fail_silently(session)
+        if step.input == "late failure":
+            event.listen(session, "before_commit", fail_silently, once=True)
+
+    with sessions.begin() as session:
+        pawl.once(session if step.input == "open transaction" else sessions, step, work)
+    if step.input == "two calls":
+        pawl.once(sessions, step, work)
 
 
 @worker.step("fallible")
 def fallible(step: pawl.Step[str]) -> None:
-    def work() -> None:
-        own.amount = 20
+    def work(session: Session) -> None:
         add(session, 2)
         if step.input == "flushed":
             session.flush()
         if step.input == "database":
-            add(session, 1001)  # fails only when the savepoint flushes it
+            add(session, 1001)  # fails only when the commit flushes it
             return
         if step.input == "ignored":
             add(session, 1001)
@@ -100,34 +107,20 @@ def fallible(step: pawl.Step[str]) -> None:
             return
         interrupt(step.input)
 
-    if step.input == "core":
-        fallible_without_session(step)
-        return
-
-    with sessions.begin() as session:
-        own = add(session, 0)
-        connection = session.connection()
-        passed = {"connection": connection, "driver": connection.connection}
-        with suppress(BaseException):
-            pawl.once(passed.get(step.input, session), step, work)
-            add(session, 4)  # shows that the helper has reported success
-        own.amount += 1
-        add(session, 3)
-
-
-def fallible_without_session(step: pawl.Step[str]) -> None:
-    def insert(amount: int) -> None:
-        connection.execute(text("insert into entries values ('core', :n)"), {"n": amount})
-
-    def work() -> None:
-        insert(2)
+    def core_work(connection: Connection) -> None:
+        connection.execute(text("insert into entries values ('core', 2)"))
         interrupt("keyboard")
 
-    with engine.begin() as connection:
-        insert(1)
-        with suppress(KeyboardInterrupt):
-            pawl.once(connection, step, work)
-        insert(3)
+    with sessions.begin() as session:
+        add(session, 1)
+    try:
+        if step.input == "core":
+            pawl.once(engine.connect, step, core_work)
+        else:
+            pawl.once(sessions, step, work)
+    except BaseException:  # noqa: BLE001
+        with sessions.begin() as session:
+            add(session, 3)
 
 
 worker.run()

@@ -1,9 +1,9 @@
 """`once` writes exactly once, judged by the rows that a real database has in the end.
 
-Each service has three step types. `deposit` is the guide's handler. `careless` books each of its
-`amounts`, ignores the error that follows the write of a negative one, and makes its `mistake`.
-`fallible` books 1 and 3 around work that books 2 and then fails as its input says. A handler prints
-each point that it reaches, and waits there while a file with that name exists.
+Each service has three step types. `deposit` is the guide's handler. `careless` makes the mistake
+that its input names. `fallible` books 1 and 3 around work that books 2 and then fails as its input
+says. A handler prints each point that it reaches, and waits there while a file with that name
+exists.
 """
 import contextlib
 import hashlib
@@ -37,12 +37,13 @@ COMMANDS = {
     'typescript': ['node', HERE / 'bank.mjs'],
     'prisma': ['node', HERE / 'orm/bank.mjs', 'prisma'],
     'drizzle': ['node', HERE / 'orm/bank.mjs', 'drizzle'],
+    'postgres.js': ['node', HERE / 'orm/bank.mjs', 'postgres-js'],
     'go': [f'{ROOT}/build/sdk/go-bank'],
     'pgx': [f'{ROOT}/build/sdk/go-bank', 'pgx'],
     'spring': [*JAVA, '-jar', HERE / 'java/target/bank.jar'],
     'jpa': [*JAVA, '-cp', f'{ORM}/classes:{ORM}/jars/*', 'bank.JpaBank'],
 }
-LARGE = ('prisma', 'drizzle', 'jpa')  # need orm/build
+LARGE = ('prisma', 'drizzle', 'postgres.js', 'jpa')  # need orm/build
 SERVICES = [pytest.param(name, marks=[pytest.mark.integration] * (name in LARGE))
             for name in COMMANDS]
 WITH_SQLITE = ('python', 'django', 'sqlalchemy', 'typescript', 'go', 'spring')
@@ -58,16 +59,13 @@ IN_NODE = ('error', 'abort', 'string', 'undefined')
 IN_GO = ('error', 'panic', 'goexit', 'cancel')
 FAILURES = {
     'python': IN_PYTHON, 'django': IN_PYTHON,
-    'sqlalchemy': (*IN_PYTHON, 'flushed', 'ignored', 'connection', 'driver', 'core'),
-    'typescript': IN_NODE, 'prisma': IN_NODE, 'drizzle': IN_NODE, 'go': IN_GO, 'pgx': IN_GO,
-    'spring': ('error', 'fatal', 'interrupt'), 'jpa': ('read', 'jdbc'),
+    'sqlalchemy': (*IN_PYTHON, 'flushed', 'ignored', 'core'),
+    'typescript': IN_NODE, 'prisma': IN_NODE, 'drizzle': IN_NODE, 'postgres.js': IN_NODE,
+    'go': IN_GO, 'pgx': (*IN_GO, 'open rows'), 'spring': ('error', 'fatal', 'interrupt'),
+    'jpa': ('jdbc', 'persisted', 'flushed', 'fatal'),
 }
-# A savepoint does not suffice for these, so the whole step fails with this text.
-FATAL_FAILURES = {
-    'pgx': {'open rows': 'tx is closed'},
-    'jpa': dict.fromkeys(('pending', 'persisted', 'removed', 'flushed', 'queried', 'fatal'),
-                         'catch the error outside the @Transactional method'),
-}
+# These let a statement fail between the helper's last one and the commit.
+WITH_HOOKS = ('sqlalchemy', 'typescript', 'spring')
 
 
 class Bank:
@@ -158,17 +156,19 @@ def repeated(first: Json, second: Json) -> Json:
 
 
 def check_mistakes(bank: Bank) -> None:
-    def careless(mistake: str, *amounts: int) -> Json:
-        arguments = {'mistake': mistake, 'amounts': amounts}
-        outcome = bank.outcome(bank.start({'call': 'careless', 'with': arguments}))
-        assert bank.take_entries() == bank.query('select * from pawl_results') == [], mistake
-        return outcome
+    def error_of(mistake: str, count: int = 0) -> str:
+        error = bank.outcome(bank.start({'call': 'careless', 'input': {'from': f'"{mistake}"'}}))
+        keys = bank.query('delete from pawl_results returning step_key')
+        assert len(bank.take_entries()) == len(keys) == count, mistake
+        return error['detail']
 
-    assert careless('commit after an error', -1) is None
-    assert careless('no commit', 1) is None
-    assert 'this attempt has already done other work' in careless('two calls', 1, 2)['detail']
-    if bank.service not in ('go', 'pgx'):  # Their helpers take a transaction.
-        assert 'needs an open transaction' in careless('no transaction', 1)['detail']
+    assert 'this attempt has already done other work' in error_of('two calls', 1)
+    if bank.service != 'go':  # Its compiler rejects that.
+        assert 'begins and commits its own transaction' in error_of('open transaction')
+    if bank.server:  # SQLite continues after a failed statement.
+        assert error_of('ignored failure')
+    if bank.server and bank.service in WITH_HOOKS:
+        assert 'has rolled back the work' in error_of('late failure')
 
 
 def check_failed_work(bank: Bank) -> None:
@@ -180,9 +180,6 @@ def check_failed_work(bank: Bank) -> None:
 
     for failure in ('database', *FAILURES[bank.service]):
         assert fallible(failure) == (None, [1, 3]), failure
-    for failure, text in FATAL_FAILURES.get(bank.service, {}).items():
-        error, amounts = fallible(failure)
-        assert amounts == [] and text in error['detail'], failure
 
 
 def check_settings(bank: Bank) -> None:
@@ -361,6 +358,15 @@ def test_serializable_steps_do_not_conflict_over_the_table(test, service):
 
 
 @pytest.mark.shared
+def test_gorm_writes_in_the_transaction(test):
+    bank = Bank(test, 'go', 'postgresql')
+    bank.serve()
+    failed, receipt = (bank.outcome(bank.start({'call': 'gorm', 'with': {'amount': amount}}))
+                       for amount in (-1, 5))
+    assert 'negative' in failed['detail'] and [receipt] == bank.take_entries()
+
+
+@pytest.mark.shared
 def test_a_rollback_leaves_a_doubt_unless_the_handler_states_its_effect(test):
     bank = Bank(test, 'sqlalchemy', 'postgresql')
     bank.serve()
@@ -427,5 +433,5 @@ def test_the_guide_shows_these_handlers():
              HERE / 'java/src/main/java/bank/Bank.java']
     sources = ' '.join(word for file in files for word in file.read_text().split())
     examples = [' '.join(code.split()) for language, code in BLOCKS if language != 'sql']
-    assert len(examples) == 10
+    assert len(examples) == 9
     assert [code for code in examples if code not in sources] == []

@@ -1,8 +1,9 @@
 """Commits a step's key and result together with the handler's writes.
 
 An attempt first inserts the key. The database makes an overlapping attempt wait for that row, so
-only one of them does the work. A savepoint removes the key and the writes together, even if the
-caller catches the error and commits. tests/sdk/transactions/README.md explains the statements.
+only one of them does the work. The helper owns the transaction, because PostgreSQL answers the
+commit of a failed one with a rollback, of which the drivers raise nothing.
+tests/sdk/transactions/README.md explains the statements.
 """
 
 import hashlib
@@ -14,7 +15,7 @@ from typing import Any, cast
 
 from pawl._errors import StepError
 from pawl._function.inline import annotated_result
-from pawl._once_connections import Transaction, misuse, sqlstate_of, transaction_of
+from pawl._once_connections import Connection, connection_of, misuse, sqlstate_of
 from pawl._step import Step
 from pawl._values import convert, encode, to_json
 
@@ -43,32 +44,36 @@ returning set_config('lock_timeout', (select wait from previous), true),
   pg_try_advisory_xact_lock_shared(1885435756, hashtext(step_key))"""
 _STORE = """
 insert into pawl_results (step_key, digest, attempt, result)
-select :key, :digest, :attempt, :result where txid_current_if_assigned() is not null
-on conflict (step_key) do update set result = excluded.result"""
+values (:key, :digest, :attempt, :result)
+on conflict (step_key) do update set result = excluded.result
+returning txid_current()::text as id"""
+_STATUS = "select txid_status(cast(:id as bigint)) as status"
 _BLOCKER = """
 select coalesce(min(concat_ws(', ', 'the PostgreSQL session ' || pid, host(client_addr),
   nullif(application_name, ''), state)), 'another transaction') as blocker
 from pg_locks join pg_stat_activity using (pid)
 where locktype = 'advisory' and datname = current_database()
   and classid = 1885435756 and objid = hashtext(:key)::oid"""
+_SQLSTATE_NO_TRANSACTION = "25P01"
 _SQLSTATE_LOCK_TIMEOUT = "55P03"
 _TIMEOUT_MS_MAX = 2**31 - 1  # of PostgreSQL
 
 
 def once[Result](
-    connection: Any, step: Step[Any], work: Callable[[], Result], *, returns: Any = Any
+    database: Any, step: Step[Any], work: Callable[[Any], Result], *, returns: Any = Any
 ) -> Result:
-    """Call `work` unless an attempt of this step has committed, and return the stored result.
+    """Commit `work` unless an attempt of this step has done so, and return the stored result.
 
-    `connection` is a session or a connection of SQLAlchemy, or belongs to Django, psycopg or
-    sqlite3, and `work` must write through it. The caller commits its transaction, which includes a
-    row of the table `pawl_results`. Calls to other services are not covered.
+    `database` is Django's connection, or a function that opens a session or a connection of
+    SQLAlchemy, psycopg or sqlite3, or returns a context manager for one. `work` gets that object,
+    and must write through it. The helper commits, with a row of the table `pawl_results`, and
+    closes what it has opened. Calls to other services are not covered.
 
     The result passes through JSON in every attempt. It is converted to `returns`, or else to the
     return annotation of `work`. Raises StepError if the key was used with other arguments, or
     another attempt holds it for too long.
     """
-    if inspect.iscoroutinefunction(work) or hasattr(connection, "__aenter__"):
+    if inspect.iscoroutinefunction(work):
         raise misuse("cannot await; use a `def` handler and a synchronous connection")
     target = annotated_result(work) if returns is Any else returns
     claim = {"key": step.idempotency_key, "digest": _digest(step),
@@ -77,44 +82,61 @@ def once[Result](
     def result_of(text: str) -> Result:
         return cast(Result, convert(json.loads(text), target, "result"))
 
-    with transaction_of(connection) as transaction:
+    with connection_of(database) as connection:
         try:
-            with transaction.savepoint():
-                _claim(transaction, claim)
-                result = work()
+            with connection.transaction():
+                if not _claim(connection, claim):
+                    return result_of(_stored_result(connection.query(_READ, claim)[0], claim))
+
+                value = work(connection.handle)
                 step._cancellation.check_result()  # A retry would return the partial result.
-                text = encode(to_json(result, target)).decode()
+                text = encode(to_json(value, target)).decode()
+                result = result_of(text)
                 _inject_rollback(step)
-                store = _SQLITE_STORE if transaction.is_sqlite else _STORE
-                transaction.update(store, claim | {"result": text})
-                return result_of(text)
-        except _KeyCommittedError:
-            return result_of(_stored_result(transaction.query(_READ, claim)[0], claim))
+                transaction_id = _store(connection, claim | {"result": text})
         except _KeyLockedError as error:
-            raise _locked(transaction, claim) from error.__cause__
+            raise _locked(connection, claim) from error.__cause__
 
-
-class _KeyCommittedError(Exception):
-    """Leaves the savepoint, whose rollback restores the connection's settings."""
+        if transaction_id is not None:
+            _check_commit(connection, transaction_id)
+        return result
 
 
 class _KeyLockedError(Exception):
-    """Leaves the savepoint, because PostgreSQL answers no query until it is rolled back."""
+    """Leaves the transaction, because PostgreSQL answers no query until it is rolled back."""
 
 
-def _claim(transaction: Transaction, claim: Mapping[str, str]) -> None:
+def _claim(connection: Connection, claim: Mapping[str, str]) -> bool:
+    """Return False if an attempt has committed the key."""
     try:
-        if transaction.is_sqlite:
-            count = transaction.update(_SQLITE_CLAIM, claim)
-        else:
-            count = len(transaction.query(_CLAIM, claim))
+        connection.update("savepoint pawl_once", {})
+        if connection.is_sqlite:
+            return connection.update(_SQLITE_CLAIM, claim) == 1
+        return len(connection.query(_CLAIM, claim)) == 1
     except Exception as error:
+        if sqlstate_of(error) == _SQLSTATE_NO_TRANSACTION:
+            raise misuse("needs an engine without AUTOCOMMIT") from error
         if sqlstate_of(error) == _SQLSTATE_LOCK_TIMEOUT:
             raise _KeyLockedError from error
         raise
 
-    if count == 0:
-        raise _KeyCommittedError
+
+def _store(connection: Connection, row: Mapping[str, str]) -> str | None:
+    """Return the ID of a transaction of PostgreSQL."""
+    connection.update("release savepoint pawl_once", {})  # fails if the work has ended it
+    if connection.is_sqlite:
+        connection.update(_SQLITE_STORE, row)
+        return None
+    return str(connection.query(_STORE, row)[0][0])
+
+
+def _check_commit(connection: Connection, transaction_id: str) -> None:
+    """A hook of the library can still run a statement before the commit, and ignore its error."""
+    with connection.transaction():
+        (status,), = connection.query(_STATUS, {"id": transaction_id})
+    if status == "aborted":
+        raise StepError("the database has rolled back the work of pawl.once, because a statement "
+                        "failed and its error was ignored", title="Rolled back", effect="unknown")
 
 
 def _timeout(step: Step[Any]) -> str:
@@ -122,8 +144,9 @@ def _timeout(step: Step[Any]) -> str:
     return "" if timeout_ms is None or timeout_ms > _TIMEOUT_MS_MAX else str(max(timeout_ms, 1))
 
 
-def _locked(transaction: Transaction, claim: Mapping[str, str]) -> StepError:
-    (blocker,), = transaction.query(_BLOCKER, claim)
+def _locked(connection: Connection, claim: Mapping[str, str]) -> StepError:
+    with connection.transaction():
+        (blocker,), = connection.query(_BLOCKER, claim)
     return StepError(
         f"the idempotency key {claim['key']} is locked by {blocker}; this call wrote nothing; if "
         "that worker is frozen, end its session with pg_terminate_backend",

@@ -1,39 +1,34 @@
-"""Opens the savepoint of `once` through the library that owns the transaction.
+"""Runs the transactions of `once` through the application's own library.
 
-An ORM keeps changes in memory, which a savepoint of the driver does not reach, so Django and
-SQLAlchemy open their own. Neither is imported unless the caller has passed one of its objects.
+Django and SQLAlchemy keep changes and hooks in memory, so they commit by their own means. Neither
+is imported unless the caller has passed one of its objects.
 """
 
 import contextlib
-import functools
 import importlib
 import re
-import sys
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
 from pawl._errors import StepError
 
-_NO_TRANSACTION = "needs an open transaction; begin one, and commit it before the handler returns"
-_SQLSTATE_NO_TRANSACTION = "25P01"
 _PARAMETER = re.compile(r"(?<!:):(\w+)")
 
-# The call that is using each of the drivers' connections, by the connection's identity.
-_users: dict[int, object] = {}
-
-Savepoint = Callable[[], contextlib.AbstractContextManager[Any]]
+type _Transaction = Callable[[], contextlib.AbstractContextManager[Any]]
 
 
 @dataclass(frozen=True)
-class Transaction:
+class Connection:
+    handle: Any
+    """The library's own object, which the work gets."""
     is_sqlite: bool
     query: Callable[[str, Mapping[str, str]], list[tuple[Any, ...]]]
     """Returns the rows of a statement, whose parameters look like `:key`."""
     update: Callable[[str, Mapping[str, str]], int]
     """Returns the number of rows that a statement has written."""
-    savepoint: Savepoint
-    """Rolls back if anything is raised in the block."""
+    transaction: _Transaction
+    """Commits at the end of the block, or rolls back if anything is raised."""
 
 
 def misuse(message: str) -> StepError:
@@ -49,139 +44,118 @@ def sqlstate_of(error: BaseException) -> str | None:
     return None
 
 
-def transaction_of(connection: Any) -> contextlib.AbstractContextManager[Transaction]:
-    is_sqlalchemy = hasattr(connection, "begin_nested")
-    if is_sqlalchemy and hasattr(connection, "flush"):
-        return _in_sqlalchemy(connection, connection.connection())
-    if (is_sqlalchemy or hasattr(connection, "dbapi_connection")) and (
-        found := _find_session(connection)
-    ):
-        return _in_sqlalchemy(*found)
-    return _in_sqlalchemy(connection, connection) if is_sqlalchemy else _in_cursor(connection)
-
-
-def _find_session(connection: Any) -> tuple[Any, Any] | None:
-    """Return the session and its connection, given `session.connection()` or its `connection`.
-
-    That session would otherwise flush the failed work later. SQLAlchemy has no public way to it.
-    """
-    sessions = getattr(sys.modules.get("sqlalchemy.orm.session"), "_sessions", None)
-    for reference in sessions.valuerefs() if sessions else ():
-        session = reference()
-        for each in list(getattr(getattr(session, "_transaction", None), "_connections", ())):
-            if connection is each or connection is getattr(each, "_dbapi_connection", None):
-                return session, each
-    return None
-
-
 @contextlib.contextmanager
-def _in_sqlalchemy(owner: Any, connection: Any) -> Iterator[Transaction]:
-    """`owner` is the session of the connection, or else the connection itself."""
-    text = importlib.import_module("sqlalchemy").text
-    driver = connection.connection.dbapi_connection
-    is_sqlite = connection.dialect.name == "sqlite"
+def connection_of(database: Any) -> Iterator[Connection]:
+    if hasattr(database, "in_atomic_block"):
+        yield _of_django(database)
+        return
+    if not callable(database) or hasattr(database, "cursor"):  # sqlite3's can be called
+        raise misuse("begins and commits its own transaction; pass a function that opens a "
+                     "connection or a session, such as a sessionmaker")
 
-    def enter_session() -> None:
-        if owner is not connection:
-            owner.connection(bind_arguments={"bind": connection})
+    opened = database()
+    if not hasattr(opened, "__enter__") and (
+        hasattr(opened, "__aenter__") or hasattr(opened, "__await__")
+    ):
+        raise misuse("cannot await; use a `def` handler and a synchronous connection")
+    with contextlib.closing(opened) if hasattr(opened, "close") else opened as handle:
+        yield _of_sqlalchemy(handle) if hasattr(handle, "begin_nested") else _of_driver(handle)
 
-    def execute(sql: str, values: Mapping[str, str]) -> Any:
-        # A failed flush rolls back the savepoint, even if the work catches its error. The session
-        # then raises, whereas its connection would store a result without the work's writes.
-        enter_session()
-        return connection.execute(text(sql), values)
+
+def _of_django(connection: Any) -> Connection:
+    atomic = importlib.import_module("django.db.transaction").atomic
 
     @contextlib.contextmanager
-    def savepoint() -> Iterator[None]:
+    def transaction() -> Iterator[None]:
         with contextlib.ExitStack() as stack:
-            with _requiring_transaction():
-                stack.enter_context(owner.begin_nested())
-                enter_session()  # A session sends its savepoint only on demand.
+            try:
+                # A durable block must be the outermost, except for that of Django's TestCase.
+                stack.enter_context(atomic(using=connection.alias, durable=True))
+            except RuntimeError as error:
+                raise misuse("begins and commits its own transaction; call it outside "
+                             "transaction.atomic") from error
             yield
 
-    with _exclusive(driver):
+    if not connection.in_atomic_block and not connection.get_autocommit():
+        raise misuse("needs Django's autocommit, without which no block is committed")
+    return _with_cursors(connection, connection.vendor == "sqlite", "%s", transaction)
+
+
+def _of_sqlalchemy(owner: Any) -> Connection:
+    """`owner` is a session or a connection."""
+    text = importlib.import_module("sqlalchemy").text
+
+    def connection() -> Any:
+        # A session raises here after a failed flush, even if the work has caught that error.
+        return owner.connection() if hasattr(owner, "flush") else owner
+
+    def execute(sql: str, values: Mapping[str, str]) -> Any:
+        return connection().execute(text(sql), values)
+
+    def begin() -> None:
+        if is_sqlite:
+            _begin_in_sqlite(connection().connection.dbapi_connection)
+
+    is_sqlite = connection().dialect.name == "sqlite"
+    return Connection(owner, is_sqlite,
+                      query=lambda sql, values: [tuple(row) for row in execute(sql, values)],
+                      update=lambda sql, values: execute(sql, values).rowcount,
+                      transaction=lambda: _transaction(begin, owner.commit, owner.rollback))
+
+
+def _of_driver(driver: Any) -> Connection:
+    is_sqlite = hasattr(driver, "in_transaction")
+    is_manual = getattr(driver, "autocommit", None) is True  # Its methods then end nothing.
+
+    def begin() -> None:
         if is_sqlite:
             _begin_in_sqlite(driver)
-        yield Transaction(is_sqlite,
-                          query=lambda sql, values: [tuple(row) for row in execute(sql, values)],
-                          update=lambda sql, values: execute(sql, values).rowcount,
-                          savepoint=savepoint)
+        elif is_manual:
+            driver.cursor().execute("begin")
+
+    def end(word: str) -> Callable[[], Any]:
+        return (lambda: driver.cursor().execute(word)) if is_manual else getattr(driver, word)
+
+    return _with_cursors(driver, is_sqlite, "?" if is_sqlite else "%s",
+                         lambda: _transaction(begin, end("commit"), end("rollback")))
 
 
-@contextlib.contextmanager
-def _in_cursor(connection: Any) -> Iterator[Transaction]:
-    """`connection` belongs to Django or to a driver."""
-    mark = "?" if _is_sqlite(connection) else "%s"  # Django has %s for all databases.
+def _with_cursors(handle: Any, is_sqlite: bool, mark: str, transaction: _Transaction) -> Connection:
+    @contextlib.contextmanager
+    def executed(sql: str, values: Mapping[str, str]) -> Iterator[Any]:
+        with contextlib.closing(handle.cursor()) as cursor:
+            cursor.execute(_PARAMETER.sub(mark, sql), [values[n] for n in _PARAMETER.findall(sql)])
+            yield cursor
 
     def update(sql: str, values: Mapping[str, str]) -> int:
-        cursor.execute(_PARAMETER.sub(mark, sql), [values[n] for n in _PARAMETER.findall(sql)])
-        return int(cursor.rowcount)
+        with executed(sql, values) as cursor:
+            return int(cursor.rowcount)
 
     def query(sql: str, values: Mapping[str, str]) -> list[tuple[Any, ...]]:
-        update(sql, values)
-        return [tuple(row.values() if isinstance(row, Mapping) else row)
-                for row in cursor.fetchall()]
+        with executed(sql, values) as cursor:
+            return [tuple(row.values() if isinstance(row, Mapping) else row)
+                    for row in cursor.fetchall()]
 
-    with contextlib.closing(connection.cursor()) as cursor, _exclusive(cursor.connection):
-        savepoint: Savepoint = functools.partial(_savepoint, cursor)
-        if getattr(connection, "in_atomic_block", False):
-            # This also drops the work's on_commit hooks, and lets Django continue after an error.
-            atomic = importlib.import_module("django.db.transaction").atomic
-            savepoint = functools.partial(atomic, using=connection.alias)
-
-        is_sqlite = _is_sqlite(cursor.connection)
-        if is_sqlite:
-            _begin_in_sqlite(cursor.connection)
-        yield Transaction(is_sqlite, query, update, savepoint)
-
-
-def _is_sqlite(connection: Any) -> bool:
-    return hasattr(connection, "in_transaction")
+    return Connection(handle, is_sqlite, query, update, transaction)
 
 
 def _begin_in_sqlite(driver: Any) -> None:
     """sqlite3 begins a transaction before a write, but not before a savepoint."""
     if getattr(driver, "in_transaction", None) is None:
         raise misuse("needs the driver sqlite3 for SQLite")
-    if driver.in_transaction:
-        return
-    if driver.isolation_level is None or getattr(driver, "autocommit", None) is True:
-        raise misuse(_NO_TRANSACTION)
-    driver.cursor().execute("begin immediate")
+    if not driver.in_transaction:
+        driver.cursor().execute("begin immediate")
 
 
 @contextlib.contextmanager
-def _exclusive(driver: Any) -> Iterator[None]:
-    """On a shared connection, one step would commit or roll back half of another."""
-    call = object()
-    if _users.setdefault(id(driver), call) is not call:
-        raise misuse("is already using this connection; give each step its own")
+def _transaction(
+    begin: Callable[[], Any], commit: Callable[[], Any], rollback: Callable[[], Any]
+) -> Iterator[None]:
+    begin()
     try:
         yield
-    finally:
-        del _users[id(driver)]
-
-
-@contextlib.contextmanager
-def _requiring_transaction() -> Iterator[None]:
-    try:
-        yield
-    except Exception as error:
-        if sqlstate_of(error) == _SQLSTATE_NO_TRANSACTION:
-            raise misuse(_NO_TRANSACTION) from error
-        raise
-
-
-@contextlib.contextmanager
-def _savepoint(cursor: Any) -> Iterator[None]:
-    with _requiring_transaction():
-        cursor.execute("savepoint pawl_once")
-
-    try:
-        yield
+        commit()
     except BaseException:
-        with contextlib.suppress(Exception):  # The whole transaction is lost if this fails.
-            cursor.execute("rollback to savepoint pawl_once")
-            cursor.execute("release savepoint pawl_once")
+        with contextlib.suppress(Exception):  # The connection is lost, and the transaction with it.
+            rollback()
         raise
-    cursor.execute("release savepoint pawl_once")

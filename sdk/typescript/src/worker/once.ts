@@ -2,8 +2,9 @@
  * Commits a step's key and result together with the handler's writes.
  *
  * An attempt first inserts the key. The database makes an overlapping attempt wait for that row, so
- * only one of them does the work. A savepoint removes the key and the writes together, even if the
- * caller catches the error and commits. tests/sdk/transactions/README.md explains the statements.
+ * only one of them does the work. The helper owns the transaction, because PostgreSQL answers the
+ * commit of a failed one with a rollback, for which the drivers throw nothing.
+ * tests/sdk/transactions/README.md explains the statements.
  */
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
@@ -14,7 +15,14 @@ import { StepError } from '../errors.js';
 import { checked } from '../functions/values.js';
 import { parse, stringify } from '../json.js';
 import { checkNotStopped } from './cancellation.js';
-import { type AnyPostgres, type Query, queryOf, sqlstateOf } from './once-connections.js';
+import {
+  type AnyPostgres,
+  misuse,
+  OWN_TRANSACTION,
+  postgresOf,
+  type Query,
+  sqlstateOf,
+} from './once-connections.js';
 import { argumentsOf, ASSIGNED, type Assigned, type Step } from './step.js';
 
 /** A database with the interface of better-sqlite3 or `node:sqlite`. */
@@ -54,128 +62,133 @@ returning set_config('lock_timeout', (select wait from previous), true),
   pg_try_advisory_xact_lock_shared(1885435756, hashtext(step_key))`;
 const STORE = `
 insert into pawl_results (step_key, digest, attempt, result)
-select $1, $2, $3, $4 where txid_current_if_assigned() is not null
-on conflict (step_key) do update set result = excluded.result`;
+values ($1, $2, $3, $4)
+on conflict (step_key) do update set result = excluded.result
+returning txid_current()::text as id`;
+const STATUS = 'select txid_status($1::text::bigint) as status';
 const BLOCKER = `
 select coalesce(min(concat_ws(', ', 'the PostgreSQL session ' || pid, host(client_addr),
   nullif(application_name, ''), state)), 'another transaction') as blocker
 from pg_locks join pg_stat_activity using (pid)
 where locktype = 'advisory' and datname = current_database()
   and classid = 1885435756 and objid = hashtext($1)::oid`;
-const ROLL_BACK = 'rollback to savepoint pawl_once';
-const RELEASE = 'release savepoint pawl_once';
-const NO_TRANSACTION =
-  'needs an open transaction; begin one, and commit it before the handler returns';
-const SQLSTATE_NO_TRANSACTION = '25P01';
+const SAVEPOINT = 'savepoint pawl_once';
+const RELEASE = 'release savepoint pawl_once'; // fails if the work has ended the transaction
 const SQLSTATE_LOCK_TIMEOUT = '55P03';
 const TIMEOUT_MS_MAX = 2 ** 31 - 1; // of PostgreSQL
 
-/** On a shared connection, one step would commit or roll back half of another. */
-const busy = new WeakSet<AnyPostgres>();
+/** Leaves the transaction, because PostgreSQL answers no query until it is rolled back. */
+class KeyLocked extends Error {}
 
 /**
- * Calls `work` unless an attempt of this step has committed, and returns the stored result, which
+ * Commits `work` unless an attempt of this step has done so, and returns the stored result, which
  * must be JSON data. Throws a `StepError` if the key was used with other arguments, or another
  * attempt holds it for too long.
  *
- * `work` must write through the connection. The caller begins and commits its transaction, which
- * includes a row of the table `pawl_results`. Calls to other services are not covered.
+ * The helper begins a transaction, through which `work` must write, and commits it with a row of
+ * the table `pawl_results`. Calls to other services are not covered.
  */
-export function once<Result>(
-  connection: AnyPostgres,
+export function once<Transaction, Result>(
+  database: AnyPostgres<Transaction>,
   step: Step,
-  work: () => Result | Promise<Result>,
+  work: (transaction: Transaction) => Result | Promise<Result>,
 ): Promise<Result>;
 /** With SQLite, all steps share the connection, so `work` and this function are synchronous. */
-export function once<Result>(connection: SqliteConnection, step: Step, work: () => Result): Result;
-export function once(
-  connection: AnyPostgres | SqliteConnection,
+export function once<Database extends SqliteConnection, Result>(
+  database: Database,
   step: Step,
-  work: () => unknown,
+  work: (database: Database) => Result,
+): Result;
+export function once(
+  database: AnyPostgres<unknown> | SqliteConnection,
+  step: Step,
+  work: (transaction: unknown) => unknown,
 ): unknown {
   const claim: Claim = [step.idempotencyKey, digestOf(step), `${step.attempt} ${step.fence}`];
-  return 'prepare' in connection && typeof connection.prepare === 'function'
-    ? inSqlite(connection, claim, work, step)
-    : inPostgres(connection as AnyPostgres, claim, work, step);
+  return 'prepare' in database && typeof database.prepare === 'function'
+    ? inSqlite(database, claim, work, step)
+    : inPostgres(database as AnyPostgres<unknown>, claim, work, step);
 }
 
 async function inPostgres(
-  connection: AnyPostgres,
+  database: AnyPostgres<unknown>,
   claim: Claim,
-  work: () => unknown,
+  work: (transaction: unknown) => unknown,
   step: Step,
 ): Promise<unknown> {
-  if (busy.has(connection))
-    throw misuse('is already using this connection; give each step its own');
-  const query = queryOf(connection);
-  if (typeof query === 'string') throw misuse(`${NO_TRANSACTION}; ${query}`);
-
-  busy.add(connection);
+  const postgres = postgresOf(database);
+  let transactionId: string | undefined;
+  let text;
   try {
-    await query('savepoint pawl_once').catch((error: unknown) => {
-      throw sqlstateOf(error) === SQLSTATE_NO_TRANSACTION ? misuse(NO_TRANSACTION) : error;
+    text = await postgres.transaction(async (transaction, query) => {
+      if (!(await insertKey(query, claim, step)))
+        return storedResult((await query(READ, [claim[0]]))[0], claim);
+
+      const result = textOf(await work(transaction), step);
+      injectRollback(step);
+      await query(RELEASE);
+      transactionId = ((await query(STORE, [...claim, result]))[0] as { id: string }).id;
+      return result;
     });
-    return parse(await inSavepoint(query, claim, work, step));
-  } finally {
-    busy.delete(connection);
+  } catch (error) {
+    if (!(error instanceof KeyLocked)) throw error;
+    throw locked((await postgres.query(BLOCKER, [claim[0]]))[0], claim);
+  }
+
+  if (transactionId !== undefined) await checkCommit(postgres.query, transactionId);
+  return parse(text);
+}
+
+/** Returns false if an attempt has committed the key. */
+async function insertKey(query: Query, claim: Claim, step: Step): Promise<boolean> {
+  await query(SAVEPOINT);
+  try {
+    return (await query(CLAIM, [...claim, timeoutOf(step)])).length === 1;
+  } catch (error) {
+    throw sqlstateOf(error) === SQLSTATE_LOCK_TIMEOUT ? new KeyLocked() : error;
   }
 }
 
-/** Returns the JSON of the new or the stored result, and ends the savepoint. */
-async function inSavepoint(
-  query: Query,
-  claim: Claim,
-  work: () => unknown,
-  step: Step,
-): Promise<string> {
-  const rollBack = () => query(ROLL_BACK).then(() => query(RELEASE));
-  let isClaimed = false;
-  try {
-    const { rows, rowCount } = await query(CLAIM, [...claim, timeoutOf(step)]);
-    isClaimed = rows.length === 1 || rowCount === 1; // A caller's adapter may have only one of them.
-    if (isClaimed) {
-      const text = textOf(await work(), step);
-      injectRollback(step);
-      await query(STORE, [...claim, text]);
-      await query(RELEASE);
-      return text;
-    }
-  } catch (error) {
-    await rollBack().catch(() => undefined); // The whole transaction is lost if this fails.
-    if (isClaimed || sqlstateOf(error) !== SQLSTATE_LOCK_TIMEOUT) throw error;
-    throw locked((await query(BLOCKER, [claim[0]])).rows[0], claim);
-  }
+/** A statement that the work has not awaited can still fail before the commit. */
+async function checkCommit(query: Query, transactionId: string): Promise<void> {
+  const { status } = (await query(STATUS, [transactionId]))[0] as { status: string | null };
+  if (status !== 'aborted') return;
 
-  await rollBack(); // restores the connection's settings
-  return storedResult((await query(READ, [claim[0]])).rows[0], claim);
+  throw new StepError(
+    'the database has rolled back the work of once, because a statement failed and its error was ' +
+      'ignored',
+    { title: 'Rolled back', effect: 'unknown' },
+  );
 }
 
 function inSqlite(
   database: SqliteConnection,
   claim: Claim,
-  work: () => unknown,
+  work: (database: SqliteConnection) => unknown,
   step: Step,
 ): unknown {
   const prepare = (text: string) => database.prepare(text.replace(/\$\d/g, '?'));
   const isInTransaction = () => database.inTransaction ?? database.isTransaction;
-  if (!isInTransaction()) throw misuse(NO_TRANSACTION);
+  if (isInTransaction()) throw misuse(`${OWN_TRANSACTION}; call it outside yours`);
   if (types.isAsyncFunction(work)) throw misuse('cannot await with SQLite; remove async');
 
-  database.exec('savepoint pawl_once');
+  database.exec('begin immediate');
   try {
     let text;
+    database.exec(SAVEPOINT);
     if (prepare(SQLITE_CLAIM).run(...claim).changes) {
-      text = textOf(work(), step);
+      text = textOf(work(database), step);
       injectRollback(step);
+      database.exec(RELEASE);
       prepare(SQLITE_STORE).run(text, claim[0]);
     } else {
       text = storedResult(prepare(READ).get(claim[0]), claim);
     }
 
-    database.exec(RELEASE);
+    database.exec('commit');
     return parse(text);
   } catch (error) {
-    if (isInTransaction()) database.exec(`${ROLL_BACK}; ${RELEASE}`);
+    if (isInTransaction()) database.exec('rollback');
     throw error;
   }
 }
@@ -249,12 +262,4 @@ function storedResult(found: unknown, [key, digest, attempt]: Claim): string {
       'and skip the task if its work is done',
     { title: 'Key already used', retryable: false, effect: 'unknown' },
   );
-}
-
-function misuse(message: string): StepError {
-  return new StepError(`once ${message}`, {
-    type: 'configuration',
-    retryable: false,
-    effect: 'unknown',
-  });
 }

@@ -25,11 +25,6 @@ type Receipt struct {
 	Entry string `json:"entry"`
 }
 
-type Plan struct {
-	Mistake string
-	Amounts []int
-}
-
 var (
 	db          *sql.DB
 	errNegative = errors.New("the amount is negative")
@@ -64,38 +59,24 @@ func book(tx *sql.Tx, amount int) (Receipt, error) {
 }
 
 func deposit(ctx context.Context, step pawl.Step[Deposit]) (Receipt, error) {
-	tx, err := db.BeginTx(ctx, nil)
-	if err != nil {
-		return Receipt{}, err
-	}
-	defer tx.Rollback()
-
-	receipt, err := pawl.Once(ctx, tx, step, func() (Receipt, error) {
+	return pawl.Once(ctx, db, step, func(tx *sql.Tx) (Receipt, error) {
 		return book(tx, step.Input.Amount)
 	})
-	if err != nil {
-		return Receipt{}, err
-	}
-	return receipt, tx.Commit()
 }
 
-func careless(ctx context.Context, step pawl.Step[Plan]) (any, error) {
-	tx, err := db.Begin()
-	if err != nil {
-		return nil, err
-	}
-	defer tx.Rollback()
-
-	for _, amount := range step.Input.Amounts {
-		_, err := pawl.Once(ctx, tx, step, func() (Receipt, error) { return book(tx, amount) })
-		if err != nil && err != errNegative {
-			return nil, err
+func careless(ctx context.Context, step pawl.Step[string]) (Receipt, error) {
+	work := func(tx *sql.Tx) (Receipt, error) {
+		receipt, err := book(tx, 1)
+		if step.Input == "ignored failure" {
+			_, _ = book(tx, 1001)
 		}
+		return receipt, err
 	}
-	if step.Input.Mistake == "no commit" {
-		return nil, nil
+
+	if step.Input == "two calls" {
+		_, _ = pawl.Once(ctx, db, step, work)
 	}
-	return nil, tx.Commit()
+	return pawl.Once(ctx, db, step, work)
 }
 
 // interrupt ends the work of Once in the named way.
@@ -127,23 +108,17 @@ func survive(f func(ctx context.Context, cancel func())) {
 }
 
 func fallible(_ context.Context, step pawl.Step[string]) (any, error) {
-	tx, err := db.Begin()
-	if err != nil {
-		return nil, err
-	}
-	defer tx.Rollback()
-
-	_, _ = book(tx, 1)
+	_, _ = db.Exec("insert into entries values ('before', 1)")
 	survive(func(ctx context.Context, cancel func()) {
-		_, _ = pawl.Once(ctx, tx, step, func() (Receipt, error) {
+		_, _ = pawl.Once(ctx, db, step, func(tx *sql.Tx) (Receipt, error) {
 			if _, _ = book(tx, 2); step.Input == "database" {
 				return book(tx, 1001)
 			}
 			return Receipt{}, interrupt(step.Input, cancel)
 		})
 	})
-	_, _ = book(tx, 3)
-	return nil, tx.Commit()
+	_, err := db.Exec("insert into entries values ('after', 3)")
+	return nil, err
 }
 
 func main() {
@@ -165,6 +140,7 @@ func main() {
 		pawl.Handle(worker, "deposit", deposit)
 		pawl.Handle(worker, "careless", careless)
 		pawl.Handle(worker, "fallible", fallible)
+		pawl.Handle(worker, "gorm", depositInGorm)
 	}
 	log.Fatal(worker.Run(context.Background()))
 }

@@ -24,60 +24,49 @@ func bookInPgx(tx pgx.Tx, amount int) (Receipt, error) {
 	return Receipt{entry}, err
 }
 
-func depositInPgx(ctx context.Context, step pawl.Step[Deposit]) (receipt Receipt, err error) {
-	err = pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
-		receipt, err = pawl.OncePgx(ctx, tx, step, func() (Receipt, error) {
-			return bookInPgx(tx, step.Input.Amount)
-		})
-		return err
+func depositInPgx(ctx context.Context, step pawl.Step[Deposit]) (Receipt, error) {
+	return pawl.OncePgx(ctx, pool, step, func(tx pgx.Tx) (Receipt, error) {
+		return bookInPgx(tx, step.Input.Amount)
 	})
-	return receipt, err
 }
 
-func carelessInPgx(ctx context.Context, step pawl.Step[Plan]) (any, error) {
-	tx, err := pool.Begin(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer tx.Rollback(ctx)
-
-	for _, amount := range step.Input.Amounts {
-		work := func() (Receipt, error) { return bookInPgx(tx, amount) }
-		if _, err := pawl.OncePgx(ctx, tx, step, work); err != nil && err != errNegative {
-			return nil, err
+func carelessInPgx(ctx context.Context, step pawl.Step[string]) (Receipt, error) {
+	work := func(tx pgx.Tx) (Receipt, error) {
+		receipt, err := bookInPgx(tx, 1)
+		if step.Input == "ignored failure" {
+			_, _ = bookInPgx(tx, 1001)
 		}
+		return receipt, err
 	}
-	if step.Input.Mistake == "no commit" {
-		return nil, nil
+
+	switch step.Input {
+	case "two calls":
+		_, _ = pawl.OncePgx(ctx, pool, step, work)
+	case "open transaction":
+		return Receipt{}, pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
+			_, err := pawl.OncePgx(ctx, tx, step, work)
+			return err
+		})
 	}
-	return nil, tx.Commit(ctx)
+	return pawl.OncePgx(ctx, pool, step, work)
 }
 
 func fallibleInPgx(ctx context.Context, step pawl.Step[string]) (any, error) {
-	return nil, pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
-		var rows pgx.Rows
-		work := func(cancel func()) (any, error) {
+	_, _ = pool.Exec(ctx, "insert into entries values ('before', 1)")
+	survive(func(ctx context.Context, cancel func()) {
+		_, _ = pawl.OncePgx(ctx, pool, step, func(tx pgx.Tx) (Receipt, error) {
 			_, _ = bookInPgx(tx, 2)
 			switch step.Input {
 			case "database":
-				return tx.Exec(ctx, "insert into entries values ($1, $2)", "large", 1001)
+				return bookInPgx(tx, 1001)
 			case "open rows":
-				rows, _ = tx.Query(ctx, "select 1")
+				_, _ = tx.Query(ctx, "select 1")
 			}
-			return nil, interrupt(step.Input, cancel)
-		}
-
-		_, _ = bookInPgx(tx, 1)
-		survive(func(ctx context.Context, cancel func()) {
-			_, _ = pawl.OncePgx(ctx, tx, step, func() (any, error) { return work(cancel) })
+			return Receipt{}, interrupt(step.Input, cancel)
 		})
-		if rows != nil {
-			rows.Close()
-			return nil
-		}
-		_, err := bookInPgx(tx, 3)
-		return err
 	})
+	_, err := pool.Exec(ctx, "insert into entries values ('after', 3)")
+	return nil, err
 }
 
 func handleWithPgx(worker *pawl.Worker) {

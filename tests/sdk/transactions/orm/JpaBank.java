@@ -9,17 +9,14 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.io.File;
-import java.sql.Connection;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The service of test_transactions.py, with Spring Boot and Hibernate. */
@@ -28,8 +25,6 @@ public class JpaBank {
   public record Deposit(int amount) {}
 
   public record Receipt(String entry) {}
-
-  public record Plan(String mistake, List<Integer> amounts) {}
 
   @Entity(name = "Entry")
   @Table(name = "entries")
@@ -69,10 +64,6 @@ public class JpaBank {
     };
   }
 
-  private Connection connection() {
-    return DataSourceUtils.getConnection(dataSource);
-  }
-
   private Entry add(int amount) {
     Entry row = new Entry();
     row.amount = amount;
@@ -90,63 +81,51 @@ public class JpaBank {
   }
 
   @PawlStep("deposit")
-  @Transactional
   public Receipt deposit(Deposit deposit, Step step) {
-    return Once.run(connection(), step, Receipt.class, () -> book(deposit.amount()));
+    return Once.run(dataSource, step, Receipt.class, _ -> book(deposit.amount()));
   }
 
-  /** Catches the work's error outside the transaction, as the guide says. */
   @PawlStep("careless")
-  public void careless(Plan plan, Step step) throws Exception {
-    if ("no transaction".equals(plan.mistake())) {
-      try (var connection = dataSource.getConnection()) {
-        Once.run(connection, step, Receipt.class, () -> book(1));
-      }
-    }
+  public void careless(String mistake, Step step) {
+    Once.Work<Receipt> work =
+        _ -> {
+          if ("ignored failure".equals(mistake)) {
+            try {
+              new JdbcTemplate(dataSource).update("insert into entries values ('jdbc', 1001)");
+            } catch (DataAccessException e) {
+              System.out.println("ignored: " + e);
+            }
+          }
+          return book(1);
+        };
 
-    try {
-      transactions.executeWithoutResult(status -> {
-        for (int amount : plan.amounts()) {
-          Once.run(connection(), step, Receipt.class, () -> book(amount));
-        }
-        if ("no commit".equals(plan.mistake())) {
-          status.setRollbackOnly();
-        }
-      });
-    } catch (ArithmeticException e) {
-      System.out.println("ignored: " + e.getMessage());
+    if ("open transaction".equals(mistake)) {
+      transactions.executeWithoutResult(_ -> Once.run(dataSource, step, Receipt.class, work));
+    } else if ("two calls".equals(mistake)) {
+      Once.run(dataSource, step, Receipt.class, work);
     }
+    Once.run(dataSource, step, Receipt.class, work);
   }
 
   @PawlStep("fallible")
-  @Transactional
   public void fallible(String failure, Step step) {
-    Entry own = add(0);
+    transactions.executeWithoutResult(_ -> add(1));
     try {
-      Once.run(connection(), step, Receipt.class, () -> fail(failure, own));
+      Once.run(dataSource, step, Receipt.class, _ -> fail(failure));
     } catch (RuntimeException | AssertionError e) {
-      System.out.println("ignored: " + e);
+      transactions.executeWithoutResult(_ -> add(3));
     }
-    own.amount += 1;
-    add(3);
   }
 
-  private Receipt fail(String failure, Entry own) {
-    Runnable query = () -> entities.createQuery("from Entry", Entry.class).getResultList();
-    JdbcTemplate jdbc = new JdbcTemplate(dataSource);
+  private Receipt fail(String failure) {
+    add(2);
     switch (failure) {
-      case "read" -> query.run();
-      case "jdbc" -> jdbc.update("insert into entries values ('jdbc', 2)");
-      case "database" -> jdbc.update("insert into entries values ('jdbc', 1001)");
-      case "persisted" -> add(2);
-      case "removed" -> entities.remove(own);
-      default -> own.amount = 20;
-    }
-
-    switch (failure) {
+      case "jdbc" -> new JdbcTemplate(dataSource).update("insert into entries values ('jdbc', 2)");
       case "flushed" -> entities.flush();
-      case "queried" -> query.run();
       case "fatal" -> throw new AssertionError("declined");
+      case "database" -> {
+        return book(1001); // fails only when the commit flushes it
+      }
       default -> {}
     }
     throw new ArithmeticException("declined");

@@ -1,4 +1,4 @@
-// The service of test_transactions.py with an ORM, as `node bank.mjs prisma|drizzle`.
+// The service of test_transactions.py with an ORM, as `node bank.mjs prisma|drizzle|postgres-js`.
 import { randomUUID } from 'node:crypto';
 import { createRequire } from 'node:module';
 import { argv, env } from 'node:process';
@@ -12,76 +12,65 @@ function withPrisma() {
   const adapter = new (require('@prisma/adapter-pg').PrismaPg)({ connectionString: env.DATABASE });
   const prisma = new (require('prisma-bank').PrismaClient)({ adapter });
 
-  function deposit(step) {
-    const run = (tx) => once(tx, step, () => book(tx, step.input.amount));
-    return prisma.$transaction(run, { timeout: 60_000 });
-  }
-
   return {
-    deposit,
-    root: prisma,
-    transaction: (run) => prisma.$transaction(run, { timeout: 60_000 }),
+    database: prisma,
+    transaction: (run) => prisma.$transaction(run),
     insert: (tx, data) => tx.entry.create({ data }),
   };
 }
 
-function withDrizzle() {
+function withDrizzle(driver) {
   const { integer, pgTable, text } = require('drizzle-orm/pg-core');
   const entries = pgTable('entries', { entry: text(), amount: integer() });
-  const db = require('drizzle-orm/node-postgres').drizzle(env.DATABASE);
-
-  function deposit(step) {
-    return db.transaction((tx) => once(tx, step, () => book(tx, step.input.amount)));
-  }
+  const client =
+    driver === 'postgres-js' ? require('postgres').default(env.DATABASE) : env.DATABASE;
+  const db = require(`drizzle-orm/${driver}`).drizzle(client);
+  db.$client.on?.('error', () => undefined);
 
   return {
-    deposit,
-    root: db,
+    database: db,
     transaction: (run) => db.transaction(run),
     insert: (tx, data) => tx.insert(entries).values(data),
   };
 }
 
-const library = argv[2] === 'prisma' ? withPrisma() : withDrizzle();
+const driver = argv[2] === 'drizzle' ? 'node-postgres' : argv[2];
+const { database, transaction, insert } = driver === 'prisma' ? withPrisma() : withDrizzle(driver);
 
 async function book(tx, amount) {
   const entry = `${randomUUID()} '$1' \\ é`; // A result is passed to the database as it is.
-  await library.insert(tx, { entry, amount });
+  await insert(tx, { entry, amount });
   reach('written');
-  if (amount < 0) throw new RangeError('the amount is negative');
   return { entry };
 }
 
-async function careless(step) {
-  const { mistake, amounts } = step.input;
-  const bookOnce = (tx, amount) => once(tx, step, () => book(tx, amount));
-  if (mistake === 'no transaction') return bookOnce(library.root, amounts[0]);
+function deposit(step) {
+  return once(database, step, (tx) => book(tx, step.input.amount));
+}
 
-  const ignoring = (kind) => (error) => {
-    if (!(error instanceof kind)) throw error;
-  };
-  const run = async (tx) => {
-    for (const amount of amounts) await bookOnce(tx, amount).catch(ignoring(RangeError));
-    if (mistake === 'no commit') throw new EvalError('roll back');
-  };
-  await library.transaction(run).catch(ignoring(EvalError));
+async function careless(step) {
+  async function work(tx) {
+    await book(tx, 1);
+    if (step.input === 'ignored failure') await book(tx, 1001).catch(() => undefined);
+  }
+
+  if (step.input === 'open transaction') await transaction((tx) => once(tx, step, work));
+  await once(database, step, work);
+  if (step.input === 'two calls') await once(database, step, work);
 }
 
 async function fallible(step) {
-  await library.transaction(async (tx) => {
-    await book(tx, 1);
-    await once(tx, step, async () => {
-      await book(tx, 2);
-      if (step.input === 'database') await book(tx, 1001);
-      else interrupt(step.input);
-    }).catch(() => undefined);
-    await book(tx, 3);
-  });
+  await book(database, 1);
+  await once(database, step, async (tx) => {
+    await book(tx, 2);
+    if (step.input === 'database') await book(tx, 1001);
+    else interrupt(step.input);
+  }).catch(() => book(database, 3));
 }
 
 const worker = new Worker();
 worker.use(aroundHandler);
-worker.step('deposit', library.deposit);
+worker.step('deposit', deposit);
 worker.step('careless', careless);
 worker.step('fallible', fallible);
 await worker.run();

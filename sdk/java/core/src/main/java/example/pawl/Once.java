@@ -2,9 +2,9 @@ package example.pawl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import example.pawl.internal.JpaWork;
 import example.pawl.internal.Json;
 import example.pawl.internal.RunningStep;
+import example.pawl.internal.Transactions;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.nio.file.Files;
@@ -19,6 +19,7 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.Arrays;
 import java.util.HexFormat;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.SerializationFeature;
 
@@ -26,9 +27,9 @@ import tools.jackson.databind.SerializationFeature;
  * Commits a step's key and result together with the handler's writes, in PostgreSQL or SQLite.
  *
  * <p>An attempt first inserts the key into the table pawl_results. The database makes an
- * overlapping attempt wait for that row, so only one of them does the work. A savepoint removes the
- * key and the writes together, even if the caller catches the exception and commits.
- * tests/sdk/transactions/README.md explains the statements.
+ * overlapping attempt wait for that row, so only one of them does the work. The helper owns the
+ * transaction, because PostgreSQL answers the commit of a failed one with a rollback, for which the
+ * driver throws nothing. tests/sdk/transactions/README.md explains the statements.
  */
 public final class Once {
   private static final String READ =
@@ -60,9 +61,11 @@ public final class Once {
   private static final String STORE =
       """
       insert into pawl_results (step_key, digest, attempt, result)
-      select ?, ?, ?, ? where txid_current_if_assigned() is not null
-      on conflict (step_key) do update set result = excluded.result\
+      values (?, ?, ?, ?)
+      on conflict (step_key) do update set result = excluded.result
+      returning txid_current()::text\
       """;
+  private static final String STATUS = "select txid_status(?::bigint)";
   private static final String BLOCKER =
       """
       select coalesce(min(concat_ws(', ', 'the PostgreSQL session ' || pid, host(client_addr),
@@ -73,17 +76,19 @@ public final class Once {
       """;
   private static final String SQLSTATE_LOCK_TIMEOUT = "55P03";
 
-  private enum Claim {
-    INSERTED,
-    COMMITTED,
-    LOCKED
-  }
-
-  /** Writes in the caller's transaction. Calls to other services are not covered. */
+  /** Writes through the connection. Calls to other services are not covered. */
   @FunctionalInterface
   public interface Work<T extends @Nullable Object> {
-    T run() throws SQLException;
+    T run(Connection connection) throws SQLException;
   }
+
+  /** Leaves the transaction, because PostgreSQL answers no query until it is rolled back. */
+  private static final class KeyLocked extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  /** The ID is that of a transaction of PostgreSQL that has done the work. */
+  private record Committed(@Nullable Object result, @Nullable String transactionId) {}
 
   private final Connection connection;
   private final boolean isPostgres;
@@ -93,7 +98,7 @@ public final class Once {
   private final String attempt;
   private final JsonCodec codec = RunningStep.currentCodec();
 
-  private Once(Connection connection, Step step) throws IOException, SQLException {
+  private Once(Connection connection, Step step) throws SQLException {
     this.connection = connection;
     this.isPostgres = "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName());
     this.step = step;
@@ -103,108 +108,106 @@ public final class Once {
   }
 
   /**
-   * Runs the work unless an attempt of this step has committed, and returns the stored result. That
-   * passes through the worker's codec in every attempt. The caller commits the transaction, and
-   * must not share the connection with another step.
+   * Commits the work unless an attempt of this step has done so, and returns the stored result.
+   * That passes through the worker's codec in every attempt.
    *
-   * <p>Under Spring, this flushes JPA's pending changes first. If the work fails after it has
-   * changed an entity, the whole transaction can only roll back.
+   * <p>The helper begins the transaction. With the starter, it uses Spring's transaction manager of
+   * the data source, so that a JdbcTemplate, JPA and transactional methods take part in it.
    *
    * @throws StepException if the key was used with other arguments, another attempt holds it for
-   *     too long, or no transaction is open
-   * @throws IllegalStateException in place of an SQLException, after which Spring would commit
+   *     too long, or Spring already has a transaction
+   * @throws IllegalStateException in place of an SQLException
    */
   public static <T extends @Nullable Object> T run(
-      Connection connection, Step step, Class<T> resultType, Work<T> work) {
-    return runAs(connection, step, resultType, work);
+      DataSource source, Step step, Class<T> resultType, Work<T> work) {
+    return runAs(source, step, resultType, work);
   }
 
   /** Runs work whose result is the output of a step type, which can be generic. */
   public static <T extends @Nullable Object> T run(
-      Connection connection, Step step, StepType<?, T> stepType, Work<T> work) {
-    return runAs(connection, step, StepType.outputTypeOf(stepType), work);
+      DataSource source, Step step, StepType<?, T> stepType, Work<T> work) {
+    return runAs(source, step, StepType.outputTypeOf(stepType), work);
   }
 
   @SuppressWarnings("unchecked") // The codec returns an instance of the type.
   private static <T extends @Nullable Object> T runAs(
-      Connection connection, Step step, Type type, Work<T> work) {
+      DataSource source, Step step, Type type, Work<T> work) {
     try {
-      if (connection.getAutoCommit()) {
-        String detail =
-            "Once.run needs an open transaction; begin one, and commit it before the handler"
-                + " returns";
-        throw new StepException("configuration", detail).effect(StepEffect.UNKNOWN).nonRetryable();
-      }
-      return (T) new Once(connection, step).resultOf(type, work);
-    } catch (SQLException | IOException e) {
+      return (T) commit(Transactions.of(source), step, type, work);
+    } catch (SQLException e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
   }
 
-  private @Nullable Object resultOf(Type type, Work<?> work) throws SQLException, IOException {
-    JpaWork entities = JpaWork.begin();
-    Savepoint savepoint = connection.setSavepoint();
-    Claim claim;
+  private static @Nullable Object commit(
+      Transactions transactions, Step step, Type type, Work<?> work) throws SQLException {
+    Committed committed;
     try {
-      claim = insertKey();
-      if (claim == Claim.INSERTED) {
-        Object value = work.run();
-        if (step instanceof RunningStep running) {
-          running.checkNotStopped(); // A retry would return the partial result.
-        }
-        byte[] json = codec.write(value);
-        injectRollback();
-        store(new String(json, UTF_8));
-
-        Object result = Json.decode(codec, json, type);
-        connection.releaseSavepoint(savepoint);
-        return result;
-      }
-    } catch (Throwable error) {
-      try {
-        connection.rollback(savepoint);
-      } catch (SQLException lost) { // The whole transaction is lost.
-        error.addSuppressed(lost);
-      } finally {
-        entities.fail(error);
-      }
-      throw error;
+      committed = transactions.run(connection -> new Once(connection, step).resultOf(type, work));
+    } catch (KeyLocked _) {
+      String key = step.idempotencyKey();
+      throw locked(key, transactions.run(connection -> firstValue(connection, BLOCKER, key)));
     }
 
-    // This restores the connection's settings, and lets PostgreSQL continue after a lock timeout.
-    connection.rollback(savepoint);
-    connection.releaseSavepoint(savepoint);
-    if (claim == Claim.LOCKED) {
-      throw locked();
+    // A listener of Spring can still run a statement before the commit, and ignore its error.
+    String id = committed.transactionId();
+    if (id != null
+        && "aborted".equals(transactions.run(connection -> firstValue(connection, STATUS, id)))) {
+      String detail =
+          "the database has rolled back the work of Once.run, because a statement failed and its"
+              + " error was ignored";
+      throw new StepException("runtime", detail).title("Rolled back").effect(StepEffect.UNKNOWN);
     }
-    return Json.decode(codec, storedResult().getBytes(UTF_8), type);
+    return committed.result();
   }
 
-  private Claim insertKey() throws SQLException {
+  private Committed resultOf(Type type, Work<?> work) throws SQLException {
+    Savepoint savepoint = connection.setSavepoint();
+    try {
+      if (!insertKey()) {
+        return new Committed(Json.decode(codec, storedResult().getBytes(UTF_8), type), null);
+      }
+
+      Object value = work.run(connection);
+      if (step instanceof RunningStep running) {
+        running.checkNotStopped(); // A retry would return the partial result.
+      }
+      byte[] json = codec.write(value);
+      Object result = Json.decode(codec, json, type);
+      injectRollback();
+
+      connection.releaseSavepoint(savepoint); // fails if the work has ended the transaction
+      return new Committed(result, store(new String(json, UTF_8)));
+    } catch (IOException e) {
+      throw new IllegalStateException(e.getMessage(), e);
+    }
+  }
+
+  /** Returns false if an attempt has committed the key. */
+  private boolean insertKey() throws SQLException {
     if (!isPostgres) {
-      return update(SQLITE_CLAIM, key, digest, attempt) == 1 ? Claim.INSERTED : Claim.COMMITTED;
+      return update(SQLITE_CLAIM, key, digest, attempt) == 1;
     }
 
     long timeoutMs = step instanceof RunningStep running ? running.timeoutMs() : Long.MAX_VALUE;
     String timeout = timeoutMs > Integer.MAX_VALUE ? "" : Long.toString(Math.max(timeoutMs, 1));
     try {
-      return firstValue(CLAIM, timeout, key, digest, attempt) != null
-          ? Claim.INSERTED
-          : Claim.COMMITTED;
+      return firstValue(connection, CLAIM, timeout, key, digest, attempt) != null;
     } catch (SQLException e) {
       if (SQLSTATE_LOCK_TIMEOUT.equals(e.getSQLState())) {
-        return Claim.LOCKED;
+        throw new KeyLocked();
       }
       throw e;
     }
   }
 
-  private void store(String result) throws SQLException {
+  /** Returns the ID of a transaction of PostgreSQL. */
+  private @Nullable String store(String result) throws SQLException {
     if (isPostgres) {
-      update(STORE, key, digest, attempt, result);
-    } else {
-      update(SQLITE_STORE, result, key);
+      return firstValue(connection, STORE, key, digest, attempt, result);
     }
+    update(SQLITE_STORE, result, key);
+    return null;
   }
 
   /** The fault rollback of pawl dev --chaos; see programs/cli/chaos/rollbacks.h. */
@@ -225,11 +228,11 @@ public final class Once {
         .effect(StepEffect.UNKNOWN);
   }
 
-  private StepException locked() throws SQLException {
+  private static StepException locked(String key, @Nullable String blocker) {
     String format =
         "the idempotency key %s is locked by %s; this call wrote nothing; if that worker is frozen,"
             + " end its session with pg_terminate_backend";
-    return new StepException("runtime", format.formatted(key, firstValue(BLOCKER, key)))
+    return new StepException("runtime", format.formatted(key, blocker))
         .title("Key locked")
         .status(503)
         .effect(StepEffect.UNKNOWN);
@@ -241,7 +244,8 @@ public final class Once {
     }
   }
 
-  private @Nullable String firstValue(String sql, String... values) throws SQLException {
+  private static @Nullable String firstValue(Connection connection, String sql, String... values)
+      throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       ResultSet row = bound(statement, values).executeQuery();
       return row.next() ? row.getString(1) : null;

@@ -50,10 +50,10 @@ class StoppedHandlerTest {
           "copy",
           step ->
               Once.run(
-                  obliging(java.sql.Connection.class),
+                  obliging(javax.sql.DataSource.class),
                   step,
                   Integer.class,
-                  () -> {
+                  _ -> {
                     begun.countDown();
                     while (!step.isCancelled()) {
                       LockSupport.park();

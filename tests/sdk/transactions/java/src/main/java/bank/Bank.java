@@ -7,7 +7,6 @@ import example.pawl.StepType;
 import example.pawl.function.WorkflowFunction;
 import example.pawl.spring.PawlStep;
 import java.io.File;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
@@ -15,10 +14,13 @@ import javax.sql.DataSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
-import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The service of test_transactions.py, with Spring Boot. */
 @SpringBootApplication(proxyBeanMethods = false)
@@ -27,14 +29,14 @@ public class Bank {
 
   public record Receipt(String entry) {}
 
-  public record Plan(String mistake, List<Integer> amounts) {}
-
-  private static final StepType<Plan, List<Receipt>> CARELESS = new StepType<>("careless") {};
+  private static final StepType<String, List<Receipt>> CARELESS = new StepType<>("careless") {};
 
   private final DataSource dataSource;
+  private final TransactionTemplate transactions;
 
-  Bank(DataSource dataSource) {
+  Bank(DataSource dataSource, TransactionTemplate transactions) {
     this.dataSource = dataSource;
+    this.transactions = transactions;
   }
 
   public static void main(String[] args) {
@@ -75,18 +77,15 @@ public class Bank {
   }
 
   @PawlStep("deposit")
-  @Transactional
   public Receipt deposit(Deposit deposit, Step step) {
-    var connection = DataSourceUtils.getConnection(dataSource);
-    return Once.run(connection, step, Receipt.class, () -> book(dataSource, deposit.amount()));
+    return Once.run(dataSource, step, Receipt.class, _ -> book(dataSource, deposit.amount()));
   }
 
   @PawlStep("fallible")
-  @Transactional
   public void fallible(String failure, Step step) {
     book(dataSource, 1);
     try {
-      Once.run(DataSourceUtils.getConnection(dataSource), step, Receipt.class, () -> fail(failure));
+      Once.run(dataSource, step, Receipt.class, _ -> fail(failure));
     } catch (RuntimeException | AssertionError e) {
       System.out.println("ignored: " + e + ", interrupted: " + Thread.interrupted());
     }
@@ -104,23 +103,41 @@ public class Bank {
     throw new ArithmeticException("declined");
   }
 
-  @PawlStep("careless")
-  public void careless(Plan plan, Step step) throws SQLException {
-    try (var connection = dataSource.getConnection()) {
-      connection.setAutoCommit("no transaction".equals(plan.mistake()));
-      var source = new SingleConnectionDataSource(connection, true);
-      try {
-        for (int amount : plan.amounts()) {
-          var receipts = Once.run(connection, step, CARELESS, () -> List.of(book(source, amount)));
-          System.out.println(receipts.get(0).entry());
-        }
-      } catch (ArithmeticException e) {
-        System.out.println("ignored: " + e.getMessage());
-      }
-
-      if (!"no commit".equals(plan.mistake())) {
-        connection.commit();
-      }
+  private static void failSilently(DataSource source) {
+    try {
+      book(source, 1001);
+    } catch (DataAccessException e) {
+      System.out.println("ignored: " + e);
     }
+  }
+
+  @PawlStep("careless")
+  public void careless(String mistake, Step step) {
+    Once.Work<List<Receipt>> work =
+        connection -> {
+          var source = new SingleConnectionDataSource(connection, true);
+          Receipt receipt = book(source, 1);
+          if ("ignored failure".equals(mistake)) {
+            failSilently(source);
+          } else if ("late failure".equals(mistake)) {
+            TransactionSynchronizationManager.registerSynchronization(
+                new TransactionSynchronization() {
+                  @Override
+                  public void beforeCommit(boolean isReadOnly) {
+                    failSilently(dataSource);
+                  }
+                });
+          }
+          return List.of(receipt);
+        };
+
+    if ("open transaction".equals(mistake)) {
+      transactions.executeWithoutResult(_ -> Once.run(dataSource, step, CARELESS, work));
+    } else if ("two calls".equals(mistake)) {
+      // Spring has no manager for this data source, so the helper uses only JDBC.
+      var plain = new DelegatingDataSource(dataSource);
+      System.out.println(Once.run(plain, step, CARELESS, work).getFirst().entry());
+    }
+    Once.run(dataSource, step, CARELESS, work);
   }
 }
