@@ -51,6 +51,13 @@ void assignment_warn(struct pawl_task *task, const char *text)
     buffer_done(&line);
 }
 
+bool assignment_doubt(struct pawl_task *task, struct bytes doubt)
+{
+    if (task->doubt.size == 0)
+        buffer_append(&task->doubt, doubt.data, doubt.size);
+    return !task->doubt.is_failed;
+}
+
 void assignment_note_keyless(struct pawl_task *task)
 {
     task->is_keyless = true;

@@ -18,6 +18,8 @@ struct bytes assignment_argument_notes(const struct pawl_task *task);
 /* These add to the task's report. Call them on the thread that reports it. A warning is omitted
  * if the report has it already, and is truncated to what is left of WARNING_BYTES_MAX. */
 void assignment_warn(struct pawl_task *task, const char *text);
+/* Takes the result of doubt_pack, and keeps the first. Returns false if there is no memory. */
+bool assignment_doubt(struct pawl_task *task, struct bytes doubt);
 void assignment_note_keyless(struct pawl_task *task);
 void assignment_note_unsent(struct pawl_task *task);
 /* Returns the jq program that reduces a result that is too large, or "". */

@@ -104,6 +104,8 @@ void task_release(struct pawl_task *task)
         buffer_done(&task->checkpoint_json);
     if (task->warning.data != NULL)
         buffer_done(&task->warning);
+    if (task->doubt.data != NULL)
+        buffer_done(&task->doubt);
     if (task->progress != NULL)
         free(task->progress);
     if (task->values != NULL)
@@ -213,14 +215,15 @@ static struct msg_report report_of(const struct pawl_task *task, enum report_out
 {
     /* The library's thread can give a step back while its handler adds to the report. */
     const bool has_outcome = outcome != REPORT_RETURNED && outcome != REPORT_HANDED_OVER;
-    return (struct msg_report){.run = task->handout.run,
-                               .step = task->handout.step,
-                               .fence = task->handout.fence,
-                               .is_keyless = has_outcome && task->is_keyless,
-                               .is_unsent = has_outcome && task->is_unsent,
-                               .warning =
-                                   has_outcome ? buffer_bytes(&task->warning) : bytes_of(NULL, 0),
-                               .outcome = (uint8_t)outcome};
+    return (struct msg_report){
+        .run = task->handout.run,
+        .step = task->handout.step,
+        .fence = task->handout.fence,
+        .is_keyless = has_outcome && task->is_keyless,
+        .is_unsent = has_outcome && task->is_unsent,
+        .warning = has_outcome ? buffer_bytes(&task->warning) : bytes_of(NULL, 0),
+        .doubt = outcome == REPORT_COMPLETED ? buffer_bytes(&task->doubt) : bytes_of(NULL, 0),
+        .outcome = (uint8_t)outcome};
 }
 
 /* A handler that has seen its cancellation may have left its work unfinished. */

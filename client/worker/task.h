@@ -37,7 +37,7 @@ struct pawl_task {
     const char *type, *namespace_name, *workflow_id, *idempotency_key;
     struct buffer input_json;
     struct buffer checkpoint_json;
-    struct buffer warning; /* for its report, like the next */
+    struct buffer warning, doubt; /* for its report, like the next */
     bool is_keyless, is_unsent;
     _Atomic uint64_t save_count;
     struct task_progress *progress; /* one allocation, under the worker's mutex; NULL: none */

@@ -50,7 +50,7 @@ static void body_parse(const struct call *call, struct buffer *out)
         local_root_add(answer, out);
 
     if (answer->body.size > 0 && value_kind_of(buffer_bytes(out)) == VALUE_NULL &&
-        content_decode(answer->body, answer->type, true, &text)) {
+        content_decode(answer->body, answer->type, &text, NULL)) {
         buffer_reset(out);
         pack_string(out, buffer_bytes(&text));
     }

@@ -6,8 +6,6 @@
 #include "programs/common/exec/outcome.h"
 #include "programs/common/exec/serving.h"
 #include "programs/common/exec/step_warning.h"
-#include "programs/common/resources/document.h"
-#include "programs/common/results/file_name.h"
 #include "programs/sql/copy/copy.h"
 #include "programs/sql/service.h"
 #include "programs/sql/steps/statements.h"
@@ -83,16 +81,6 @@ static void doubts_report(struct pawl_task *task, const struct transaction *tran
     }
 }
 
-static void file_names_report(struct pawl_task *task, struct bytes arguments)
-{
-    struct pawl_diag warning = {0};
-    struct bytes statement;
-
-    EACH_ELEMENT (statement, member_of(arguments, "statements"))
-        if (name_contradicts_rows(member_of(statement, "file"), &warning))
-            step_warn(task, warning.text);
-}
-
 static struct pool *pool_find(void *service, const char *type)
 {
     struct database *database = service_find(service, type);
@@ -155,7 +143,6 @@ enum pawl_task_state step_handle(struct pawl_task *task, void *user)
             : OUTCOME_FAILED;
     running_end(&service->running, &running);
     doubts_report(task, &transaction);
-    file_names_report(task, bytes_of(input, size));
     database->steps[outcome]++;
     database->restarts += transaction.restarts;
     if (transaction.is_locked_out) /* or the step would come straight back */

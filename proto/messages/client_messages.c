@@ -264,6 +264,8 @@ static const struct field report_fields[] = {
           .meaning = "the service cannot recognise a repetition"),
     FIELD(struct msg_report, is_unsent, 40, FIELD_BOOL,
           .meaning = "the stated effect is that of an earlier attempt"),
+    FIELD(struct msg_report, doubt, 51, FIELD_VALUE, .max = DOUBT_BYTES_MAX,
+          .meaning = "about the output of a completed step"),
 };
 SCHEMA_LOOPS(report)
 const struct schema schema_report = SCHEMA_LOOPED("report", struct msg_report, report);

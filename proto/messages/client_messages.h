@@ -224,7 +224,7 @@ struct msg_fault {
     struct error_data data;
 };
 
-enum { WARNING_BYTES_MAX = 2048 };
+enum { WARNING_BYTES_MAX = 2048, DOUBT_BYTES_MAX = 512 };
 struct msg_report {
     struct id128 run;
     uint32_t step;
@@ -236,6 +236,7 @@ struct msg_report {
     struct msg_fault fault;
     struct bytes warning; /* one on each line */
     struct bytes turn;    /* value; empty: none */
+    struct bytes doubt;   /* about the output, as from doubt_pack; empty: none */
 };
 
 /* The outcome of a step, from a client that does not hold its assignment. */

@@ -5,7 +5,8 @@
  * 1. Add its row to doubts.def, and to the table in docs/reference/repairs.md. Messages, `why` and
  *    the rules for `retry --accept` follow from the row. Only the facts that it has are shown.
  * 2. Where the check fails, fill a struct doubt. The engine passes it to wf_doubt_raise
- *    (workflow/run/warnings/watch.h).
+ *    (workflow/run/warnings/watch.h). A connector passes one about its result to call_doubt
+ *    (programs/connect/call/warning.h).
  *
  * To apply the checks of expressions outside a run, see `doubts` in struct expression_context
  * (workflow/expression/expression.h) and flaws_check_result (workflow/definition/calls/flaws.h). */
@@ -46,6 +47,13 @@ static inline bool doubt_is_about_commit(enum doubt_check check)
 static inline bool doubt_is_about_start(enum doubt_check check)
 {
     return check == DOUBT_LATE_START || check == DOUBT_UNFIT_INPUT;
+}
+
+/* A connector reports such a doubt with its result, so only another result removes it. */
+static inline bool doubt_is_about_result(enum doubt_check check)
+{
+    return check == DOUBT_ROUNDED_NUMBER || check == DOUBT_ENCODED_TEXT ||
+           check == DOUBT_UNCERTAIN_HEADER;
 }
 
 /* Every text may be empty. Only `expression` never contains data. */

@@ -110,6 +110,8 @@ pawl_test(workflow_defaults_test SOURCES recovery/defaults_test.c recovery/steps
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_doubt_test SOURCES doubts/doubt_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_result_test SOURCES doubts/result_test.c recovery/steps.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_messages_test SOURCES doubts/messages_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_doubt_facts_test SOURCES doubts/facts_test.c ROOMS definition)

@@ -1033,7 +1033,7 @@ $defs:
       body: true
       output: { $ref: '#/$defs/resultForm' }
       redirect: { type: boolean }
-      exact: { type: boolean }
+      exact: { description: 'If true, long numbers become strings.', type: boolean }
       embedFiles: { description: 'If true, the JSON body can contain files.', type: boolean }
       store: { description: The path of a list in the result that becomes a file., type: string }
       localNames: { description: 'If true, XML names lose their prefixes.', type: boolean }
@@ -1092,6 +1092,7 @@ $defs:
       authentication: { $ref: '#/$defs/authentication' }
       output: { $ref: '#/$defs/resultForm' }
       redirect: { type: boolean }
+      exact: { description: 'If true, long numbers become strings.', type: boolean }
       embedFiles: { description: 'If true, the JSON body can contain files.', type: boolean }
       store: { description: The path of a list in the result that becomes a file., type: string }
       localNames: { description: 'If true, XML names lose their prefixes.', type: boolean }

@@ -610,6 +610,9 @@ static void doubt_tell(struct teller *teller, const struct doubt *doubt)
         say(teller, "; if the task is right all the same, retry with accept runs it");
     else if (doubt_is_about_start(doubt->check))
         say(teller, "%s", answers[doubt_rule(doubt->check)->answer]);
+    else if (doubt_is_about_result(doubt->check))
+        say(teller, "; the step has completed; after a correction, move runs it again%s",
+            answers[doubt_rule(doubt->check)->answer]);
     else if (!doubt_is_about_commit(doubt->check))
         say(teller, "; retry continues after a correction with set or migrate%s",
             answers[doubt_rule(doubt->check)->answer]);

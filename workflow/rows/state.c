@@ -157,6 +157,8 @@ static const struct field token_fields[] = {
     FIELD(struct token_row, is_attended, 76, FIELD_BOOL),
     FIELD(struct token_row, doubts, 77, FIELD_BINARY),
     FIELD(struct token_row, accepted, 78, FIELD_BINARY),
+    FIELD(struct token_row, result_doubt, 86, FIELD_BINARY),
+    FIELD(struct token_row, doubted_result, 87, FIELD_U32),
 };
 SCHEMA_LOOPS(token)
 const struct schema schema_token = SCHEMA_LOOPED("token", struct token_row, token);
@@ -780,6 +782,7 @@ static const struct field journal_event_fields[] = {
     FIELD(struct journal_event, original_task, 31, FIELD_STRING),
     FIELD(struct journal_event, frees_slot, 32, FIELD_BOOL),
     FIELD(struct journal_event, has_committed, 47, FIELD_BOOL),
+    FIELD(struct journal_event, doubt, 51, FIELD_BINARY),
 };
 SCHEMA_LOOPS(journal_event)
 static const struct schema schema_journal_event =

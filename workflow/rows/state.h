@@ -303,6 +303,10 @@ struct token_row {
     struct bytes doubts;   /* that stop it before that move, as from doubts_pack */
     struct bytes accepted; /* the IDs of the doubts that an operator has accepted, 8 bytes each */
 
+    /* Until the token leaves a task (run/warnings/result_doubt.h). */
+    struct bytes result_doubt; /* as from doubt_pack; empty: none */
+    uint32_t doubted_result;   /* the number of the value that it is about */
+
     uint32_t order; /* among the lanes of a function with pages; 0: after all numbered ones */
 };
 
@@ -848,6 +852,7 @@ struct journal_event {
     struct bytes value;    /* any other */
     struct bytes detail;   /* of EV_WORKFLOW_STARTED: the caller's traceparent */
     struct bytes warning;  /* of a step's report, or of the engine; one on each line */
+    struct bytes doubt;    /* of a step's report; for a replay, from cluster version 17 on */
     struct bytes items;    /* an array: the index in each enclosing `for`; empty outside loops */
     uint64_t due_us;
     struct bytes original_task; /* see run/decision/original_task.h; empty: `task` */

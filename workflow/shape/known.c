@@ -43,7 +43,8 @@ static const char schemas[] =
     "sql: " OBJECT("results",
         "results: " LIST(OBJECT("", "rowCount: " INTEGER ", rows: " LIST(ROW) ", file: {}")) ","
         " skipped: {type: boolean}") "\n"
-    "copy: " OBJECT("rows", "rows: " INTEGER ", after: {type: [array, 'null']}") "\n"
+    "copy: " OBJECT("rows",
+        "rows: " INTEGER ", after: {type: [array, 'null']}, sequences: " LIST(STRING)) "\n"
     "tool: " OBJECT("",
         "content: " LIST("{type: object}") ", structuredContent: {}, isError: {}, _meta: {}") "\n"
     "mail: " OBJECT("messageId, accepted, rejected",

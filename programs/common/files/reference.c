@@ -24,20 +24,20 @@ static struct bytes last_segment(struct bytes path)
 static void name_set(struct file_reference *reference, struct bytes name)
 {
     struct buffer repaired = {0};
-    utf8_repair(last_segment(name), &repaired);
+    utf8_repair(name, &repaired);
     const struct bytes kept = utf8_cut(buffer_bytes(&repaired), FILE_NAME_BYTES_MAX);
     text_copy(reference->name, kept);
     buffer_done(&repaired);
 
     char *text = reference->name;
     for (size_t i = 0; i < kept.size; i++)
-        if ((unsigned char)text[i] < ' ' || text[i] == '\x7f')
+        if ((unsigned char)text[i] < ' ' || strchr("\x7f/\\", text[i]) != NULL)
             text[i] = '_';
     if (text[0] == '\0' || strcmp(text, ".") == 0 || strcmp(text, "..") == 0)
         text_copy(text, BYTES_LITERAL("file"));
 }
 
-void file_reference_label(struct file_reference *reference, struct bytes name, struct bytes type)
+void file_reference_rename(struct file_reference *reference, struct bytes name, struct bytes type)
 {
     bool is_type =
         type.size > 0 && type.size <= FILE_TYPE_BYTES_MAX && memchr(type.data, '/', type.size);
@@ -46,6 +46,11 @@ void file_reference_label(struct file_reference *reference, struct bytes name, s
 
     name_set(reference, name);
     text_copy(reference->type, is_type ? type : BYTES_LITERAL("application/octet-stream"));
+}
+
+void file_reference_label(struct file_reference *reference, struct bytes name, struct bytes type)
+{
+    file_reference_rename(reference, last_segment(name), type);
 }
 
 bool file_reference_is(struct bytes value)
@@ -79,8 +84,8 @@ enum pawl_error file_reference_read(struct bytes value, struct file_reference *o
                          "the value is not a reference to a file, which is a map with '$file'");
     TRY(file_reference_parse(value_map_string(value, BYTES_LITERAL(FILE_MEMBER)), out, diag));
 
-    file_reference_label(out, value_map_string(value, BYTES_LITERAL("name")),
-                         value_map_string(value, BYTES_LITERAL("type")));
+    file_reference_rename(out, value_map_string(value, BYTES_LITERAL("name")),
+                          value_map_string(value, BYTES_LITERAL("type")));
     (void)value_integer(value_map_part(value, BYTES_LITERAL("size")), &size);
     if (size >= 0 && file_id_is_valid(sha256)) { /* a SHA-256 has the form of an ID */
         out->size = (uint64_t)size;

@@ -28,8 +28,11 @@ MUST_USE enum pawl_error file_reference_read(struct bytes value, struct file_ref
 /* Makes a reference from NAMESPACE/ID, or returns PAWL_E_INVALID. */
 MUST_USE enum pawl_error file_reference_parse(struct bytes text, struct file_reference *out,
                                               struct pawl_diag *diag);
-/* Sets the name and the type from any bytes. Either may be empty. */
+/* Sets the name and the type from any bytes. Either may be empty. A sender's name can be a path, of
+ * which only the last segment is kept. */
 void file_reference_label(struct file_reference *reference, struct bytes name, struct bytes type);
+/* The same for a name from a workflow, such as "Invoice 2026/17.pdf". A slash becomes "_". */
+void file_reference_rename(struct file_reference *reference, struct bytes name, struct bytes type);
 void file_reference_pack(const struct file_reference *reference, struct buffer *out);
 
 #endif

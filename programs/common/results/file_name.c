@@ -23,40 +23,37 @@ static const char *extension_find(struct bytes name, const char *const *extensio
     return NULL;
 }
 
-bool name_contradicts_rows(struct bytes options, struct pawl_diag *warning_out)
+enum pawl_error file_name_check_rows(struct bytes options, struct pawl_diag *diag)
 {
     const struct bytes name = value_map_string(options, BYTES_LITERAL("name"));
     const struct bytes delimiter = value_map_string(options, BYTES_LITERAL("delimiter"));
 
-    if (extension_find(name, NAMES(".tsv")) != NULL &&
-        !bytes_equal(delimiter, BYTES_LITERAL("\t"))) {
-        (void)diag_fail(warning_out, PAWL_E_INVALID,
-                        "a file named *.tsv is written without tabs; set 'delimiter' to a tab, or "
-                        "name it *.csv");
-        return true;
-    }
+    if (extension_find(name, NAMES(".tsv")) != NULL && !bytes_equal(delimiter, BYTES_LITERAL("\t")))
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "a file named *.tsv would have no tabs; set 'delimiter' to a tab, or name "
+                         "it *.csv");
 
     const char *extension = extension_find(name, binary_extensions);
     if (extension == NULL)
         extension = extension_find(name, text_extensions);
-    if (extension != NULL)
-        (void)diag_fail(warning_out, PAWL_E_INVALID,
-                        "a file named *%s is written as CSV; name it *.csv, which spreadsheets "
-                        "open, or *.jsonl for JSON Lines",
-                        extension);
-    return extension != NULL;
+    if (extension == NULL)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "a file named *%s would be CSV; name it *.csv, which spreadsheets open, or "
+                     "*.jsonl for JSON Lines",
+                     extension);
 }
 
-bool name_contradicts_text(struct bytes name, struct bytes text, struct pawl_diag *warning_out)
+enum pawl_error file_name_check_text(struct bytes name, struct bytes text, struct pawl_diag *diag)
 {
     const char *extension = extension_find(name, binary_extensions);
     if (extension == NULL && !bytes_have_prefix(text, BYTES_LITERAL("%PDF-")))
         extension = extension_find(name, NAMES(".pdf"));
 
-    if (extension != NULL)
-        (void)diag_fail(warning_out, PAWL_E_INVALID,
-                        "a file named *%s is written as plain text; name it after its content, or "
-                        "pass encoded bytes as '$base64'",
-                        extension);
-    return extension != NULL;
+    if (extension == NULL)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "a file named *%s would be plain text; name it after its content, or pass "
+                     "encoded bytes as '$base64'",
+                     extension);
 }

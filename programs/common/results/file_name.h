@@ -1,5 +1,5 @@
 /* Finds a file's name that promises another format than the file has, as `report.xlsx` does for
- * CSV. Pure. Each function returns true for such a name, with the text of a warning. */
+ * CSV. Pure. Each function returns PAWL_E_INVALID for such a name. */
 #ifndef PAWL_RESULTS_FILE_NAME_H
 #define PAWL_RESULTS_FILE_NAME_H
 
@@ -7,7 +7,8 @@
 #include "proto/base/error.h"
 
 /* `options` are those of row_writer_init. */
-bool name_contradicts_rows(struct bytes options, struct pawl_diag *warning_out);
-bool name_contradicts_text(struct bytes name, struct bytes text, struct pawl_diag *warning_out);
+MUST_USE enum pawl_error file_name_check_rows(struct bytes options, struct pawl_diag *diag);
+MUST_USE enum pawl_error file_name_check_text(struct bytes name, struct bytes text,
+                                              struct pawl_diag *diag);
 
 #endif

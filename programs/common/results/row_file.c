@@ -28,11 +28,11 @@ enum pawl_error row_file_commit(struct row_file *file, struct buffer *out, struc
 {
     const struct bytes name = value_map_string(file->options, BYTES_LITERAL("name"));
     const struct bytes type = value_map_string(file->options, BYTES_LITERAL("type"));
-    struct file_reference reference;
+    struct file_reference named, reference;
+    file_reference_rename(&named, name, type.size > 0 ? type : row_writer_media_type(&file->rows));
     TRY(text_flush(file, diag));
-    TRY(file_writer_commit(file->writer, name,
-                           type.size > 0 ? type : row_writer_media_type(&file->rows), &reference,
-                           diag));
+    TRY(file_writer_commit(file->writer, bytes_string(named.name), bytes_string(named.type),
+                           &reference, diag));
 
     file_reference_pack(&reference, out);
     return out->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "programs/common/resources/document.h"
+#include "programs/common/results/file_name.h"
 #include "proto/text/json.h"
 
 /* ---- a cell ---- */
@@ -55,8 +56,10 @@ static void text_write(struct row_writer *writer, size_t index, struct bytes tex
 
 static void string_write(struct row_writer *writer, size_t index, struct bytes text)
 {
+    const bool is_protected = !writer->is_exact && is_formula(text);
+    writer->has_protected_cell |= is_protected;
     buffer_reset(&writer->cell);
-    buffer_append(&writer->cell, "'", !writer->is_exact && is_formula(text));
+    buffer_append(&writer->cell, "'", is_protected);
     buffer_append(&writer->cell, text.data, text.size);
     writer->text.is_failed |= writer->cell.is_failed;
     text_write(writer, index, buffer_bytes(&writer->cell));
@@ -247,6 +250,7 @@ enum pawl_error row_writer_init(struct row_writer *writer, struct bytes options,
                          "the name selects JSON Lines, which has no 'columns' or 'delimiter'");
 
     TRY(csv_delimiter_read(delimiter, &writer->delimiter, diag));
+    TRY(file_name_check_rows(options, diag));
     return has_columns ? columns_fix(writer, columns, diag) : PAWL_OK;
 }
 

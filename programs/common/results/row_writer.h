@@ -30,6 +30,7 @@ struct row_writer {
     bool has_maps, has_lists; /* among the surveyed rows */
 
     uint64_t row_count;
+    bool has_protected_cell; /* a string has got an apostrophe */
     struct buffer cell;
 };
 

@@ -1,10 +1,8 @@
 #include "programs/connect/file/join.h"
 
 #include "programs/common/resources/document.h"
-#include "programs/common/results/file_name.h"
 #include "programs/common/results/row_file.h"
 #include "programs/connect/call/values.h"
-#include "programs/connect/call/warning.h"
 #include "programs/connect/file/pages.h"
 
 struct join {
@@ -90,10 +88,6 @@ enum pawl_error join_run(struct call *call, struct buffer *output)
     struct join join = {.call = call};
     if (value_kind_of(member_of(call->arguments, "name")) != VALUE_STRING)
         return call_refuse(call, "configuration", "'name' must be a string");
-
-    struct pawl_diag warning = {0};
-    if (name_contradicts_rows(call->arguments, &warning))
-        call_warn(call, "%s", warning.text);
 
     const enum pawl_error error = files_join(&join, output);
     row_file_close(&join.file);

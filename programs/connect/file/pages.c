@@ -1,10 +1,7 @@
 #include "programs/connect/file/pages.h"
 
 #include <assert.h>
-#include <strings.h>
 
-#include "programs/common/formats/charset.h"
-#include "programs/common/resources/document.h"
 #include "programs/common/results/row_writer.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/call/warning.h"
@@ -71,28 +68,6 @@ static bool is_json_lines(const struct call *call, const struct file_reference *
            strstr(file->type, "jsonl") != NULL;
 }
 
-bool encoding_is_known(struct bytes name)
-{
-    struct buffer unused = {0};
-    const bool is_known =
-        name.size < ENCODING_BYTES && charset_decode(BYTES_LITERAL(""), name, &unused);
-    buffer_done(&unused);
-    return is_known;
-}
-
-/* Servers label any text as UTF-8, ASCII or Latin-1, so only another label says something. */
-static const char *fallback_of(struct call *call, const struct file_reference *file)
-{
-    const struct bytes charset = charset_of_type(bytes_string(file->type));
-    const char *name = encoding_is_known(charset) ? arena_string(&call->arena, charset) : NULL;
-
-    for (const char *const *vague = NAMES("utf-8", "utf8", "us-ascii", "iso-8859-1", "latin1");
-         name != NULL && *vague != NULL; vague++)
-        if (strcasecmp(name, *vague) == 0)
-            return NULL;
-    return name;
-}
-
 enum pawl_error pages_next(struct call *call, const struct upload *upload,
                            struct page_request request, struct buffer *out)
 {
@@ -104,7 +79,7 @@ enum pawl_error pages_next(struct call *call, const struct upload *upload,
     request.source = (struct byte_source){source_read, &source};
     request.file_id = bytes_string(file->id);
     request.is_json_lines = is_json_lines(call, file);
-    request.fallback = fallback_of(call, file);
+    request.media_type = bytes_string(file->type);
     request.doubt = &doubt;
 
     const enum pawl_error error = page_read(&request, out, &diag);
@@ -114,6 +89,6 @@ enum pawl_error pages_next(struct call *call, const struct upload *upload,
     TRY(store_check(call, error, &diag));
 
     if (doubt.text[0] != '\0')
-        call_warn(call, "in %s, %s", file->name, doubt.text);
+        TRY(call_doubt(call, DOUBT_UNCERTAIN_HEADER, bytes_string(doubt.text)));
     return out->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 }

@@ -8,9 +8,8 @@
 enum { PAGE_ROWS_MAX = 10000 };
 
 /* Appends a page, or fails the call. It supplies the request's source, and takes the format from
- * the argument `format` or else from the file. A doubt about the layout becomes a warning. */
+ * the argument `format` or else from the file. A doubt about the header stops the run. */
 MUST_USE enum pawl_error pages_next(struct call *call, const struct upload *upload,
                                     struct page_request request, struct buffer *out);
-bool encoding_is_known(struct bytes name);
 
 #endif

@@ -1,7 +1,9 @@
 #include "programs/connect/file/step.h"
 
+#include "programs/common/formats/charset.h"
 #include "programs/common/resources/document.h"
 #include "programs/common/results/row_writer.h"
+#include "programs/common/rules/numbers.h"
 #include "programs/connect/call/result.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/file/join.h"
@@ -29,7 +31,7 @@ static enum pawl_error encoding_read(struct call *call, struct page_request *req
     const struct bytes name = value_map_string(call->arguments, KEY("encoding"));
     if (!is_given(call, "encoding"))
         return PAWL_OK;
-    if (!encoding_is_known(name))
+    if (name.size >= ENCODING_BYTES || !charset_is_known(name))
         return call_refuse(call, "configuration",
                            "unknown encoding '%s'; use a name such as utf-8, windows-1250 or cp932",
                            call_quote(call, name));
@@ -78,53 +80,57 @@ enum pawl_error file_rows_run(struct call *call, struct buffer *output)
 
 /* ---- pawl.file.read ---- */
 
-static enum pawl_error text_read(struct bytes content, struct bytes type, struct buffer *output,
-                                 struct pawl_diag *diag)
-{
-    struct buffer text = {0};
-    const bool is_decoded = content_decode(content, type, true, &text);
-    pack_string(output, buffer_bytes(&text));
-    output->is_failed |= text.is_failed;
-    buffer_done(&text);
-
-    if (is_decoded)
-        return PAWL_OK;
-    return diag_fail(diag, PAWL_E_INVALID,
-                     "it is not UTF-8; if it is text, name its encoding in the file's 'type', as "
-                     "in text/plain; charset=windows-1252");
-}
-
-static enum pawl_error json_file_read(struct bytes content, struct buffer *output,
+static enum pawl_error json_file_read(struct bytes text, struct buffer *output,
                                       struct pawl_diag *diag)
 {
     struct pawl_diag cause = {0};
-    if (content.size == 0)
+    if (text.size == 0)
         return diag_fail(diag, PAWL_E_INVALID, "it is empty");
 
-    const enum pawl_error error =
-        content_read_exact(content, KEY("application/json"), output, &cause);
+    const enum pawl_error error = numbers_json_read(text, &response_limits, output, NULL, &cause);
     return error == PAWL_OK ? PAWL_OK
                             : diag_fail(diag, error, "line %d, column %d: %s", cause.line,
                                         cause.column, cause.text);
+}
+
+static enum pawl_error text_parse(const struct call *call, struct bytes text, struct buffer *output,
+                                  struct pawl_diag *diag)
+{
+    const struct xml_options options = {.is_utf8 = true,
+                                        .has_local_names =
+                                            value_map_is_true(call->arguments, KEY("localNames")),
+                                        .million_nodes_max = DOCUMENT_MILLION_NODES_MAX};
+
+    if (format_is(call, "xml"))
+        return xml_read_with(text, options, output, diag);
+    if (format_is(call, "json"))
+        return json_file_read(text, output, diag);
+
+    pack_string(output, text);
+    return PAWL_OK;
 }
 
 static enum pawl_error document_parse(const struct call *call, struct bytes content,
                                       struct bytes type, struct buffer *output,
                                       struct pawl_diag *diag)
 {
-    const struct xml_options options = {.has_local_names =
-                                            value_map_is_true(call->arguments, KEY("localNames")),
-                                        .million_nodes_max = DOCUMENT_MILLION_NODES_MAX};
+    if (format_is(call, "base64")) {
+        content_raw(content, output);
+        return PAWL_OK;
+    }
 
-    if (format_is(call, "xml"))
-        return content_read_xml(content, type, options, output, diag);
-    if (format_is(call, "json"))
-        return json_file_read(content, output, diag);
-    if (!format_is(call, "base64"))
-        return text_read(content, type, output, diag);
-
-    content_raw(content, output);
-    return PAWL_OK;
+    struct buffer text = {};
+    struct pawl_diag cause = {};
+    enum pawl_error error = PAWL_E_NO_MEMORY;
+    if (!content_decode(content, type, &text, &cause))
+        error = diag_fail(diag, PAWL_E_INVALID,
+                          "%s; if it is text, name its encoding in the file's 'type', as in "
+                          "text/plain; charset=windows-1252",
+                          cause.text);
+    else if (!text.is_failed)
+        error = text_parse(call, buffer_bytes(&text), output, diag);
+    buffer_done(&text);
+    return error;
 }
 
 static enum pawl_error document_load(struct call *call, const struct upload *upload,

@@ -353,6 +353,7 @@ static enum pawl_error file_attach(struct call *call, struct request *request, s
 {
     const struct upload *upload;
     TRY(upload_read(call, value, "'file'", &upload));
+    TRY(upload_check_for_service(call, upload));
     TRY(request_header(call, request, KEY("Content-Type"), bytes_string(upload->file.type), false));
 
     request->has_body = true;
@@ -379,6 +380,7 @@ static enum pawl_error field_attach(struct call *call, struct request *request, 
                                   .stream = stream_new(call),
                                   .is_file = true,
                                   .filename = uploads.at[i]->file.name};
+        TRY(upload_check_for_service(call, uploads.at[i]));
         TRY(stream_add_file(part.stream, uploads.at[i], CODING_NONE));
         if (part.name == NULL || !ARENA_RESERVE(&call->arena, &request->parts,
                                                 &request->part_capacity, request->part_count + 1))

@@ -111,7 +111,7 @@ static void response_pack(const struct call *call, const struct request *request
     masks_write(&service->carried, answer->body, &body);
     pack_text(out, "body");
     response_body_pack(buffer_bytes(&body), answer->type, out);
-    if (!content_decode(buffer_bytes(&body), answer->type, true, &text))
+    if (!content_decode(buffer_bytes(&body), answer->type, &text, NULL))
         text.size = 0;
     pack_pair_string(out, "text", buffer_bytes(&text));
 

@@ -99,21 +99,17 @@ bool content_is_binary(struct bytes type)
     return false;
 }
 
-bool content_decode(struct bytes body, struct bytes type, bool prefers_utf8, struct buffer *out)
+bool content_decode(struct bytes body, struct bytes type, struct buffer *out,
+                    struct pawl_diag *diag)
 {
-    const struct bytes mark = BYTES_LITERAL("\xef\xbb\xbf");
-    const struct bytes charset = charset_of_body(body, type);
-    const bool is_utf8 = utf8_is_valid(body);
-    const bool may_be_utf16 = body.size > 0 && memchr(body.data, '\0', body.size) != NULL;
-    const bool is_taken_as_utf8 =
-        charset.size == 0 || charset_is_utf8(charset) || (prefers_utf8 && is_utf8 && !may_be_utf16);
-    if (!is_taken_as_utf8 && charset_decode(body, charset, out))
+    const struct bytes charset = charset_of_body(&body, type);
+    size_t line;
+    if (charset_decode(body, charset, out, &line))
         return true;
-    if (bytes_have_prefix(body, mark))
-        body = bytes_of(body.data + mark.size, body.size - mark.size);
-    if (is_utf8) /* also under a wrong label such as us-ascii */
-        buffer_append(out, body.data, body.size);
-    return is_utf8;
+
+    (void)diag_fail(diag, PAWL_E_INVALID, "line %zu is not %.*s", line, (int)charset.size,
+                    (const char *)charset.data);
+    return false;
 }
 
 void content_raw(struct bytes body, struct buffer *value_out)
@@ -133,11 +129,10 @@ enum pawl_error content_read(struct bytes body, struct bytes type, struct buffer
                              struct pawl_diag *diag)
 {
     struct buffer text = {0};
+    struct pawl_diag cause = {};
     enum pawl_error error = PAWL_OK;
     const bool is_json = content_is_json(type);
-    const struct bytes charset = charset_of_type(type);
-    const bool is_decoded =
-        (is_json || is_text(type)) && content_decode(body, type, is_json, &text);
+    const bool is_decoded = (is_json || is_text(type)) && content_decode(body, type, &text, &cause);
     if (body.size == 0)
         pack_null(value_out);
     else if (is_json)
@@ -145,9 +140,8 @@ enum pawl_error content_read(struct bytes body, struct bytes type, struct buffer
             json_read(is_decoded ? buffer_bytes(&text) : body, &response_limits, value_out, diag);
     else if (is_decoded)
         pack_string(value_out, buffer_bytes(&text));
-    else if (is_text(type) && charset.size > 0)
-        error = diag_fail(diag, PAWL_E_INVALID, "cannot decode the response as %.*s",
-                          (int)utf8_cut(charset, 64).size, (const char *)charset.data);
+    else if (is_text(type) && charset_of_type(type).size > 0)
+        error = diag_fail(diag, PAWL_E_INVALID, "in the response, %s", cause.text);
     else
         content_raw(body, value_out);
     const bool is_failed = text.is_failed || value_out->is_failed;
@@ -166,28 +160,29 @@ static bool is_other_text(struct bytes type)
     return false;
 }
 
+static bool is_other_json(struct bytes type)
+{
+    return begins(type, "application/x-amz-json-");
+}
+
 enum pawl_error content_read_exact(struct bytes body, struct bytes type, struct buffer *value_out,
                                    struct pawl_diag *diag)
 {
-    const bool is_json = content_is_json(type) || begins(type, "application/x-amz-json-");
+    const bool is_json = content_is_json(type) || is_other_json(type);
     if (body.size == 0 || !(is_json || is_text(type) || is_other_text(type)))
         return content_read(body, type, value_out, diag);
 
     struct buffer text = {0};
     enum pawl_error error = PAWL_OK;
-    const struct bytes charset = charset_of_body(body, type);
-    const bool is_decoded = content_decode(body, type, is_json, &text);
+    struct pawl_diag cause = {};
+    const bool is_decoded = content_decode(body, type, &text, &cause);
     if (is_json)
         error = numbers_json_read(is_decoded ? buffer_bytes(&text) : body, &response_limits,
                                   value_out, NULL, diag);
     else if (is_decoded)
         pack_string(value_out, buffer_bytes(&text));
-    else if (charset.size > 0)
-        error = diag_fail(diag, PAWL_E_INVALID, "cannot decode the response as %.*s",
-                          (int)utf8_cut(charset, 64).size, (const char *)charset.data);
     else
-        error = diag_fail(diag, PAWL_E_INVALID,
-                          "the response is not UTF-8, and its Content-Type names no charset");
+        error = diag_fail(diag, PAWL_E_INVALID, "in the response, %s", cause.text);
 
     const bool is_failed = text.is_failed || value_out->is_failed;
     buffer_done(&text);
@@ -198,13 +193,12 @@ enum pawl_error content_read_xml(struct bytes body, struct bytes type, struct xm
                                  struct buffer *value_out, struct pawl_diag *diag)
 {
     struct buffer text = {0};
-    /* iconv knows more encodings than the parser, which explains what remains undecoded. */
-    options.is_utf8 = content_decode(body, type, true, &text);
+    enum pawl_error error = PAWL_E_INVALID;
+    options.is_utf8 = true; /* iconv knows more encodings than the parser */
 
-    const enum pawl_error error =
-        text.is_failed
-            ? PAWL_E_NO_MEMORY
-            : xml_read_with(options.is_utf8 ? buffer_bytes(&text) : body, options, value_out, diag);
+    if (content_decode(body, type, &text, diag))
+        error = text.is_failed ? PAWL_E_NO_MEMORY
+                               : xml_read_with(buffer_bytes(&text), options, value_out, diag);
     buffer_done(&text);
     return error;
 }
@@ -220,24 +214,11 @@ static bool has_many_digits(struct bytes text)
     return count > DBL_DIG;
 }
 
-const char *content_loss(struct bytes body, struct bytes type)
+bool content_may_lose(struct bytes body, struct bytes type)
 {
-    struct buffer text = {0}, exact = {0}, rounded = {0};
-    const bool is_json = content_is_json(type);
-    const char *loss = NULL;
-    if (!is_json && (type.size == 0 || !is_text(type)))
-        return NULL;
-
-    if (!content_decode(body, type, is_json, &text))
-        loss = "is text that cannot be decoded, and is passed on in base64";
-    else if (is_json && has_many_digits(buffer_bytes(&text)) &&
-             numbers_json_read(buffer_bytes(&text), &response_limits, &exact, &rounded, NULL) ==
-                 PAWL_OK &&
-             rounded.size > 0)
-        loss = "has a number with more digits than a double keeps, which is rounded";
-
-    buffer_done(&text);
-    buffer_done(&exact);
-    buffer_done(&rounded);
-    return loss;
+    if (content_is_json(type)) /* the digits of UTF-16 are apart */
+        return has_many_digits(body) || (body.size > 0 && memchr(body.data, 0, body.size) != NULL);
+    if (is_text(type))
+        return type.size > 0 && !utf8_is_valid(body);
+    return is_other_text(type) || is_other_json(type);
 }

@@ -25,9 +25,11 @@ bool content_is_range(struct bytes type);
 /* Returns false for a media type that is known to have a syntax other than JSON's. */
 bool content_takes_json(struct bytes type);
 
-/* Appends a body in UTF-8, without a byte order mark. `prefers_utf8` ignores the charset of a body
- * that is valid UTF-8, as RFC 8259 asks for JSON. Returns false if the body is not valid text. */
-bool content_decode(struct bytes body, struct bytes type, bool prefers_utf8, struct buffer *out);
+/* Appends a body in UTF-8, from the encoding of charset_of_body and without a byte order mark.
+ * Returns false if the body is not valid text, with the line and the encoding in `diag`, which may
+ * be NULL. */
+bool content_decode(struct bytes body, struct bytes type, struct buffer *out,
+                    struct pawl_diag *diag);
 /* Appends the value of a body: JSON parsed, text as a string, anything else in base64, an empty
  * body as null. Returns PAWL_E_INVALID if the body is not the JSON or the text that it is declared
  * to be, and PAWL_E_LIMIT if JSON exceeds response_limits. */
@@ -41,8 +43,8 @@ MUST_USE enum pawl_error content_read_exact(struct bytes body, struct bytes type
 MUST_USE enum pawl_error content_read_xml(struct bytes body, struct bytes type,
                                           struct xml_options options, struct buffer *value_out,
                                           struct pawl_diag *diag);
-/* Returns what content_read loses of this body, as the end of a sentence, or NULL. */
-const char *content_loss(struct bytes body, struct bytes type);
+/* Returns false if content_read agrees with content_read_exact, or has no type to go by. */
+bool content_may_lose(struct bytes body, struct bytes type);
 /* Appends a body in base64 in any case. */
 void content_raw(struct bytes body, struct buffer *value_out);
 

@@ -38,6 +38,7 @@ static enum pawl_error file_encode(struct encoder *encoder, struct bytes marked,
             "' becomes a string, so it cannot have other members; no request was sent");
     TRY(upload_read(encoder->call, value_kind_of(file) == VALUE_STRING ? marked : file,
                     "'" BINARY_KEY "'", &upload));
+    TRY(upload_check_for_service(encoder->call, upload));
 
     buffer_append(&encoder->text, "\"", 1);
     TRY(text_flush(encoder));

@@ -781,7 +781,7 @@ const char *answer_excerpt(struct call *call, const struct answer *answer)
 {
     enum { EXCERPT_BYTES = 1000 };
     struct buffer text = {0}, masked = {0}, excerpt = {0};
-    if (content_decode(answer->body, answer->type, true, &text)) {
+    if (content_decode(answer->body, answer->type, &text, NULL)) {
         masks_write(&call->masks, buffer_bytes(&text), &masked);
         utf8_keep_first(buffer_bytes(&masked), EXCERPT_BYTES, &excerpt);
     }

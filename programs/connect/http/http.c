@@ -2,13 +2,13 @@
 
 #include "programs/connect/call/result.h"
 #include "programs/connect/call/values.h"
-#include "programs/connect/call/warning.h"
 #include "programs/connect/http/authenticate.h"
 #include "programs/connect/http/body.h"
 #include "programs/connect/http/classify.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/exchange.h"
 #include "programs/connect/http/kept.h"
+#include "programs/connect/http/loss.h"
 #include "programs/connect/stream/download.h"
 #include "programs/connect/stream/stored_list.h"
 
@@ -44,32 +44,23 @@ static void request_pack(const struct call *call, const struct request *request,
     headers_pack(call, request->headers, request->own_count, out);
 }
 
-static void loss_warn(struct call *call, const struct request *request, const struct answer *answer)
-{
-    const char *loss = content_loss(answer->body, answer->type);
-
-    if (loss != NULL)
-        call_warn(call,
-                  "the response of %s %s %s; call it as a named service, or set 'exact: true' in "
-                  "'call: http'",
-                  request->method, request_place(call, request), loss);
-}
-
 static enum pawl_error content_pack(struct call *call, const struct request *request,
                                     const struct answer *answer, struct buffer *out)
 {
     struct pawl_diag diag = {.line = 0};
-    const bool is_exact =
-        request->service != NULL || value_map_is_true(call->arguments, BYTES_LITERAL("exact"));
-    const enum pawl_error error = is_exact
+    const size_t begin = out->size;
+    bool is_exact = true;
+    const bool is_stated = request->service != NULL ||
+                           value_boolean(value_map_part(call->arguments, KEY("exact")), &is_exact);
+    const enum pawl_error error = is_stated && is_exact
                                       ? content_read_exact(answer->body, answer->type, out, &diag)
                                       : content_read(answer->body, answer->type, out, &diag);
-    if (error == PAWL_OK && !is_exact)
-        loss_warn(call, request, answer);
+    if (error == PAWL_OK && !is_stated)
+        return loss_check(call, answer, bytes_of(out->data + begin, out->size - begin));
     if (error == PAWL_E_INVALID && !content_is_json(answer->type))
         return call_refuse(call, "communication",
                            "%s; set 'output: raw' to get its bytes, or 'output: file' to read it "
-                           "with pawl.file.rows",
+                           "with an 'encoding'",
                            diag.text);
     if (error == PAWL_E_INVALID)
         return call_fail(call, "communication",

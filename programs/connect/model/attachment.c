@@ -50,15 +50,16 @@ static enum pawl_error text_file_pack(struct call *call, const struct upload *up
 
     text_append(&text, upload->file.name);
     text_append(&text, ":\n");
-    const bool is_decoded = content_decode(content, bytes_string(upload->file.type), true, &text);
+    struct pawl_diag diag = {};
+    const bool is_decoded = content_decode(content, bytes_string(upload->file.type), &text, &diag);
     text_part_pack(buffer_bytes(&text), out);
     out->is_failed |= text.is_failed;
     buffer_done(&text);
 
     if (is_decoded)
         return PAWL_OK;
-    return call_refuse(call, "validation", "%s is not UTF-8, and its 'type' names no charset",
-                       upload->file.name);
+    return call_refuse(call, "validation", "in %s, %s; name its charset in its 'type'",
+                       upload->file.name, diag.text);
 }
 
 static enum pawl_error file_pack(struct call *call, const struct upload *upload, struct buffer *out)

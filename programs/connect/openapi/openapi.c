@@ -39,7 +39,7 @@ static enum pawl_error document_parse(struct call *call, const struct request *r
     struct pawl_diag diag = {.line = 0};
     struct buffer decoded = {0}, value = {0};
     struct arena scratch = {.limit = (size_t)512 << 20};
-    const struct bytes text = content_decode(answer->body, answer->type, true, &decoded)
+    const struct bytes text = content_decode(answer->body, answer->type, &decoded, NULL)
                                   ? buffer_bytes(&decoded)
                                   : answer->body;
     enum pawl_error error = json_read(text, &response_limits, &value, &diag);

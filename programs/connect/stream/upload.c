@@ -5,7 +5,6 @@
 #include "programs/common/results/file_name.h"
 #include "programs/common/results/row_writer.h"
 #include "programs/connect/call/values.h"
-#include "programs/connect/call/warning.h"
 #include "programs/connect/stream/media_type.h"
 #include "proto/base/array.h"
 
@@ -72,7 +71,7 @@ static enum pawl_error shape_check(struct call *call, struct bytes value, const 
 }
 
 static enum pawl_error rows_encode(struct call *call, struct bytes value, const char *what,
-                                   struct bytes *content_out, struct bytes *type_out)
+                                   struct upload *upload, struct bytes *type_out)
 {
     struct pawl_diag diag = {0};
     struct row_writer writer;
@@ -80,12 +79,13 @@ static enum pawl_error rows_encode(struct call *call, struct bytes value, const 
     if (error == PAWL_OK)
         error = row_writer_add_all(&writer, value_map_part(value, KEY("rows")), &diag);
 
-    *content_out = arena_take(&call->arena, &writer.text);
+    upload->content = arena_take(&call->arena, &writer.text);
+    upload->has_unasked_changes = writer.has_protected_cell && !has(value, "exact");
     *type_out = row_writer_media_type(&writer);
     row_writer_done(&writer);
     if (error == PAWL_E_INVALID)
         return call_refuse(call, "configuration", "in %s, %s", what, diag.text);
-    return content_out->data != NULL ? error : PAWL_E_NO_MEMORY;
+    return upload->content.data != NULL ? error : PAWL_E_NO_MEMORY;
 }
 
 static enum pawl_error base64_decode(struct call *call, struct bytes value, const char *what,
@@ -112,7 +112,7 @@ static enum pawl_error content_get(struct call *call, struct bytes value, const 
 
     if (has(value, "rows")) {
         name = KEY("rows.csv");
-        TRY(rows_encode(call, value, what, &upload->content, &type));
+        TRY(rows_encode(call, value, what, upload, &type));
     } else if (has(value, "text")) {
         name = KEY("text.txt");
         type = KEY("text/plain; charset=utf-8");
@@ -125,14 +125,13 @@ static enum pawl_error content_get(struct call *call, struct bytes value, const 
     (void)value_string(value_map_part(value, KEY("name")), &name);
     (void)value_string(value_map_part(value, KEY("type")), &type);
 
-    struct pawl_diag warning = {0};
-    if ((has(value, "rows") && name_contradicts_rows(value, &warning)) ||
-        (has(value, "text") && name_contradicts_text(name, upload->content, &warning)))
-        call_warn(call, "%s", warning.text);
+    struct pawl_diag diag = {};
+    if (has(value, "text") && file_name_check_text(name, upload->content, &diag) != PAWL_OK)
+        return call_refuse(call, "configuration", "in %s, %s", what, diag.text);
 
-    file_reference_label(&upload->file, name, type);
+    file_reference_rename(&upload->file, name, type);
     if (type.size == 0)
-        file_reference_label(&upload->file, name, bytes_string(media_type_of(upload->file.name)));
+        file_reference_rename(&upload->file, name, bytes_string(media_type_of(upload->file.name)));
     upload->file.size = upload->content.size;
     return PAWL_OK;
 }
@@ -177,7 +176,7 @@ enum pawl_error upload_read(struct call *call, struct bytes value, const char *w
     struct bytes name = bytes_string(stored.name), type = bytes_string(stored.type);
     (void)value_string(value_map_part(value, KEY("name")), &name);
     (void)value_string(value_map_part(value, KEY("type")), &type);
-    file_reference_label(&upload->file, name, type);
+    file_reference_rename(&upload->file, name, type);
     return PAWL_OK;
 }
 
@@ -199,6 +198,17 @@ enum pawl_error uploads_read(struct call *call, struct bytes value, const char *
         all->size += all->at[all->count]->file.size;
     }
     return PAWL_OK;
+}
+
+enum pawl_error upload_check_for_service(struct call *call, const struct upload *upload)
+{
+    if (!upload->has_unasked_changes)
+        return PAWL_OK;
+    return call_refuse(
+        call, "configuration",
+        "a cell of %s starts like a formula, and would get an apostrophe; no request "
+        "was sent; set 'exact' to true for a program, or to false for a spreadsheet",
+        upload->file.name);
 }
 
 enum pawl_error upload_append(struct call *call, const struct upload *upload, struct buffer *out)

@@ -14,7 +14,8 @@
 struct upload {
     struct file_reference file; /* unless it is stored, only the name, the type and the size */
     bool is_stored;
-    struct bytes content; /* unless it is stored */
+    struct bytes content;     /* unless it is stored */
+    bool has_unasked_changes; /* rows without `exact`, of which a cell has got an apostrophe */
 };
 
 struct uploads {
@@ -31,6 +32,8 @@ MUST_USE enum pawl_error upload_read(struct call *call, struct bytes value, cons
  * comes from missing data. */
 MUST_USE enum pawl_error uploads_read(struct call *call, struct bytes value, const char *what,
                                       struct uploads *uploads_out);
+/* Fails the call if a service would get changed values. Lint cannot see computed arguments. */
+MUST_USE enum pawl_error upload_check_for_service(struct call *call, const struct upload *upload);
 /* Appends its bytes. The caller has checked the size. */
 MUST_USE enum pawl_error upload_append(struct call *call, const struct upload *upload,
                                        struct buffer *out);

@@ -4,6 +4,7 @@
 
 /* A title has a text in each row, or a label with its value. */
 enum { TITLE_CELLS_MAX = 2, TITLE_ROWS_MAX = 10, HEADING_ROWS_MAX = 3 };
+enum { NAME_WORDS_MAX = 2 }; /* of most columns */
 
 /* ---- the shape ---- */
 
@@ -113,6 +114,37 @@ static struct doubt doubt_of(const struct sample *sample, enum doubt_level level
                           sample->rows[last].start.count + 1};
 }
 
+/* "name" between "Report" and "Ann" */
+static bool is_only_lower_case(const struct sample *sample, size_t header, size_t at)
+{
+    for (size_t i = header; i < sample->count; i++)
+        if (sample->rows[i].is_lower_case != (i == at))
+            return false;
+    return at + 1 < sample->count;
+}
+
+/* With one column, every row has the shape of a header, so only a gap or the words show a title. */
+static enum doubt_level column_rival_level(const struct sample *sample, size_t header, size_t at)
+{
+    const struct sample_row *first = &sample->rows[header], *row = &sample->rows[at];
+    const bool is_apart = row->follows_blank_line && starts_block(sample, at);
+    if (count_in_row(sample, at, CELL_NAME) == 0)
+        return DOUBT_NONE;
+
+    const bool is_first_of_values = at + 1 < sample->count && heads_values(sample, at);
+    if (is_first_of_values && (is_apart || at == header + 1))
+        return is_apart ? DOUBT_STRONG : DOUBT_SLIGHT;
+    if (is_only_lower_case(sample, header, at) || (is_apart && at == header + 1))
+        return DOUBT_SLIGHT;
+
+    /* A title has more words than a name. Only a clear one can have further rows without a gap. */
+    const bool is_clear_title =
+        first->word_count > NAME_WORDS_MAX || count_in_row(sample, header, CELL_NAME) == 0;
+    const bool may_end_title =
+        at == header + 1 || (at <= header + HEADING_ROWS_MAX && (is_apart || is_clear_title));
+    return may_end_title && row->word_count < first->word_count ? DOUBT_SLIGHT : DOUBT_NONE;
+}
+
 /* Weighs the signs that the row `at` is a header, and that `header` starts its title. */
 static enum doubt_level rival_level(const struct sample *sample, size_t header, size_t at)
 {
@@ -122,6 +154,8 @@ static enum doubt_level rival_level(const struct sample *sample, size_t header, 
         return DOUBT_STRONG;
     if (at == header + 1 && starts_block(sample, at))
         return DOUBT_STRONG;
+    if (!starts_block(sample, at) && is_only_lower_case(sample, header, at))
+        return DOUBT_SLIGHT;
     if (at == header + 1) /* "Ann,unknown" above mail addresses */
         return heads_values(sample, at) ? DOUBT_SLIGHT : DOUBT_NONE;
     if (!starts_block(sample, at))
@@ -136,7 +170,7 @@ struct doubt header_rival_doubt(const struct sample *sample, size_t header)
 {
     const uint32_t width = width_of(sample);
     const size_t next = header + 1, headed_count = headed_number_count(sample, next);
-    if (headed_count > 0) {
+    if (headed_count > 0 && width > 1) {
         /* In a full row, one word for a number is more likely "pending". */
         const bool is_like_data =
             headed_count == 1 &&
@@ -149,7 +183,8 @@ struct doubt header_rival_doubt(const struct sample *sample, size_t header)
     struct doubt doubt = {0};
     for (size_t at = next;
          width <= TITLE_CELLS_MAX && at < sample->count && at <= header + TITLE_ROWS_MAX; at++) {
-        const enum doubt_level level = rival_level(sample, header, at);
+        const enum doubt_level level =
+            width > 1 ? rival_level(sample, header, at) : column_rival_level(sample, header, at);
         if (level > doubt.level)
             doubt = doubt_of(sample, level, at, at);
     }

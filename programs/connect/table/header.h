@@ -13,7 +13,7 @@ size_t header_find(const struct sample *sample);
 
 enum doubt_level {
     DOUBT_NONE,
-    DOUBT_SLIGHT, /* clean files have this shape too, so the step warns */
+    DOUBT_SLIGHT, /* clean files have this shape too, so an operator can accept it */
     DOUBT_STRONG, /* the step fails */
 };
 

@@ -90,9 +90,10 @@ static enum pawl_error column_find(struct lines *lines, struct layout_wishes wis
     struct sample sample = {0};
     TRY(sample_take(lines, wishes.delimiter, &sample, diag));
     *reading_out = (struct reading){.delimiter = wishes.delimiter, .header = lines->next};
-
-    for (size_t i = 0; i + 1 < sample.count && i < 3; i++)
-        reading_out->is_doubtful |= sample.rows[i + 1].follows_blank_line;
+    if (sample.count > 0) {
+        reading_out->header = sample.rows[0].start;
+        reading_out->rival = header_rival_doubt(&sample, 0);
+    }
     return PAWL_OK;
 }
 
@@ -223,7 +224,7 @@ static enum pawl_error doubt_check(struct lines *lines, const struct reading *re
 
     const bool is_prose =
         reading->delimiter == ',' && memmem(line.data, line.size, ", ", 2) != NULL;
-    if (reading->score > 0 && !is_prose)
+    if (!is_prose)
         return PAWL_OK;
     return diag_fail(diag, PAWL_E_INVALID,
                      "line %" PRIu64 " may or may not be the header; set 'header' to the line of "
@@ -232,7 +233,7 @@ static enum pawl_error doubt_check(struct lines *lines, const struct reading *re
 }
 
 static enum pawl_error guess_check(struct lines *lines, const struct reading *reading,
-                                   struct pawl_diag *warning, struct pawl_diag *diag)
+                                   struct pawl_diag *doubt, struct pawl_diag *diag)
 {
     const struct doubt title = reading->title, rival = reading->rival;
     const uint64_t header_line = reading->header.count + 1;
@@ -254,22 +255,20 @@ static enum pawl_error guess_check(struct lines *lines, const struct reading *re
             header_line, skipped, header_line);
     if (rival.level == DOUBT_STRONG)
         return diag_fail(diag, PAWL_E_INVALID,
-                         "line %" PRIu64 " looks like a second header; set 'header' to the line of "
-                         "the columns' names, and all lines below it are rows",
-                         rival.first_line);
+                         "line %" PRIu64 " looks like a second header, below line %" PRIu64
+                         "; set 'header' to the line of the columns' names, and all lines below it "
+                         "are rows",
+                         rival.first_line, header_line);
 
     if (title.level == DOUBT_SLIGHT)
-        (void)diag_fail(warning, PAWL_E_INVALID,
-                        "the step took line %" PRIu64
-                        " for the header and skipped %s, which may be data; set 'header' to the "
-                        "name of the first column",
+        (void)diag_fail(doubt, PAWL_E_INVALID,
+                        "the step took line %" PRIu64 " for it and skipped %s, which may be data",
                         header_line, skipped);
     else if (rival.level == DOUBT_SLIGHT)
-        (void)diag_fail(
-            warning, PAWL_E_INVALID,
-            "line %" PRIu64
-            " was read as a row, but may be a header; set 'header' to the name of the first column",
-            rival.first_line);
+        (void)diag_fail(doubt, PAWL_E_INVALID,
+                        "line %" PRIu64 " was read as a row, but may be the header instead of line "
+                        "%" PRIu64,
+                        rival.first_line, header_line);
     return PAWL_OK;
 }
 

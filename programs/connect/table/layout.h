@@ -1,5 +1,5 @@
 /* Finds the delimiter and the header of a CSV file in its first rows. Where these allow two
- * readings, it fails or warns, and names the argument that decides. */
+ * readings, it fails or states a doubt. */
 #ifndef PAWL_CONNECT_TABLE_LAYOUT_H
 #define PAWL_CONNECT_TABLE_LAYOUT_H
 
@@ -20,7 +20,7 @@ struct layout {
     struct buffer names;
     uint32_t count;
     uint32_t padded_count;  /* with the empty cells after the last name; 0: unknown */
-    struct pawl_diag doubt; /* a warning, unless its text is empty */
+    struct pawl_diag doubt; /* about the header, unless its text is empty */
 };
 
 /* Leaves `lines` at the first row. Free `names` whatever the result. */

@@ -7,8 +7,6 @@
 #include <strings.h>
 
 #include "programs/common/formats/charset.h"
-#include "programs/connect/table/western.h"
-#include "proto/base/utf8.h"
 
 enum { CHUNK_BYTES = 64 << 10, HEAD_BYTES = 256 };
 
@@ -70,26 +68,20 @@ static enum pawl_error kind_check(struct bytes head, struct pawl_diag *diag)
     return PAWL_OK;
 }
 
-enum pawl_error lines_begin(struct lines *lines, struct pawl_diag *diag)
+enum pawl_error lines_begin(struct lines *lines, const char *encoding, struct bytes media_type,
+                            struct pawl_diag *diag)
 {
-    static const char *const marks[][2] = {
-        {"\xef\xbb\xbf", ENCODING_UTF8}, {"\xff\xfe", "UTF-16LE"}, {"\xfe\xff", "UTF-16BE"}};
-    const char *encoding = NULL;
     struct bytes head;
     assert(lines->next.offset == 0);
     TRY(window_get(lines, HEAD_BYTES, &head, diag));
     TRY(kind_check(head, diag));
 
-    if (head.size >= 2 && (head.data[0] == '\0') != (head.data[1] == '\0'))
-        encoding = head.data[1] == '\0' ? "UTF-16LE" : "UTF-16BE";
-    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++)
-        if (bytes_have_prefix(head, bytes_string(marks[i][0]))) {
-            encoding = marks[i][1];
-            lines->next.offset = strlen(marks[i][0]);
-        }
-
-    if (encoding != NULL)
-        snprintf(lines->encoding, sizeof lines->encoding, "%s", encoding);
+    struct bytes text = head, name = charset_of_body(&text, media_type);
+    lines->next.offset = head.size - text.size;
+    if (lines->next.offset == 0 && encoding != NULL)
+        name = bytes_string(encoding);
+    snprintf(lines->encoding, sizeof lines->encoding, "%.*s", (int)name.size,
+             (const char *)name.data);
     return PAWL_OK;
 }
 
@@ -143,67 +135,28 @@ static enum pawl_error raw_line_take(struct lines *lines, struct bytes *line_out
     return PAWL_OK;
 }
 
-static bool is_ascii(struct bytes text)
-{
-    for (size_t i = 0; i < text.size; i++)
-        if (text.data[i] >= 0x80)
-            return false;
-    return true;
-}
-
-static enum pawl_error guess_check(const struct lines *lines, struct bytes line,
-                                   struct pawl_diag *diag)
-{
-    if (utf8_is_valid(line))
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "line %" PRIu64 " is UTF-8, but an earlier line is not; save the whole "
-                         "file as CSV UTF-8",
-                         lines->next.count);
-    if (western_is_plausible(line))
-        return PAWL_OK;
-    return diag_fail(diag, PAWL_E_INVALID,
-                     "line %" PRIu64 " is not UTF-8, and may not be Windows-1252 either; save the "
-                     "file as CSV UTF-8, or set 'encoding', such as windows-1250, windows-1251, "
-                     "windows-1252, cp932 or macintosh",
-                     lines->next.count);
-}
-
-static enum pawl_error line_decode(struct lines *lines, struct bytes *line, struct pawl_diag *diag)
-{
-    const bool is_utf8 = charset_is_utf8(bytes_string(lines->encoding));
-    if (line->size == 0 || ((is_utf8 || lines->is_guessed) && is_ascii(*line)))
-        return PAWL_OK;
-    if (lines->is_guessed)
-        TRY(guess_check(lines, *line, diag));
-
-    buffer_reset(&lines->decoded);
-    lines->is_undecodable =
-        is_utf8 ? !utf8_is_valid(*line)
-                : !charset_decode(*line, bytes_string(lines->encoding), &lines->decoded);
-    if (lines->is_undecodable)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "line %" PRIu64 " is not %s%s; save the file as CSV UTF-8",
-                         lines->next.count, lines->encoding,
-                         lines->has_unicode ? ", although earlier lines are" : "");
-
-    lines->has_unicode |= is_utf8;
-    if (!is_utf8)
-        *line = lines->decoded.size > 0 ? buffer_bytes(&lines->decoded) : BYTES_LITERAL("");
-    return lines->decoded.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
-}
-
 enum pawl_error lines_next(struct lines *lines, struct bytes *line_out, struct pawl_diag *diag)
 {
+    struct buffer *decoded = &lines->decoded;
     TRY(raw_line_take(lines, line_out, diag));
-    TRY(line_decode(lines, line_out, diag));
+    if (line_out->size == 0)
+        return PAWL_OK;
 
+    /* UTF-16 without a byte order mark passes for UTF-8 with zero bytes. */
+    buffer_reset(decoded);
+    lines->is_undecodable =
+        !charset_decode(*line_out, bytes_string(lines->encoding), decoded, NULL) ||
+        (decoded->size > 0 && memchr(decoded->data, '\0', decoded->size) != NULL);
+    if (lines->is_undecodable)
+        return diag_fail(diag, PAWL_E_INVALID,
+                         "line %" PRIu64 " is not %s text; save the file as CSV UTF-8, or set "
+                         "'encoding', such as windows-1252, windows-1250, cp932 or utf-16le",
+                         lines->next.count, lines->encoding);
+
+    *line_out = decoded->size > 0 ? buffer_bytes(decoded) : BYTES_LITERAL("");
     if (bytes_equal(*line_out, BYTES_LITERAL("\x1a"))) /* the end-of-file mark of DOS */
         line_out->size = 0;
-    if (line_out->size > 0 && memchr(line_out->data, '\0', line_out->size) != NULL)
-        return diag_fail(diag, PAWL_E_INVALID,
-                         "line %" PRIu64 " has a zero byte, so the file is not text in %s",
-                         lines->next.count, lines->encoding);
-    return PAWL_OK;
+    return decoded->is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
 
 void lines_done(struct lines *lines)

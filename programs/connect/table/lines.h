@@ -7,9 +7,6 @@
 
 enum { ROW_BYTES_MAX = 512 << 10, ENCODING_BYTES = 40 };
 
-#define ENCODING_UTF8    "UTF-8"
-#define ENCODING_WESTERN "WINDOWS-1252"
-
 struct byte_source {
     /* Reads up to `capacity` bytes at `offset`. A size of 0 is the end. */
     enum pawl_error (*read)(void *user, uint64_t offset, void *data, size_t capacity,
@@ -27,10 +24,8 @@ struct line_position {
 struct lines {
     const struct byte_source *source;
     char encoding[ENCODING_BYTES];
-    bool is_guessed; /* Windows-1252, so each line has to look like it */
 
     struct line_position next;
-    bool has_unicode;    /* a line so far was UTF-8, and not only ASCII */
     bool is_undecodable; /* the cause of the last error */
 
     struct buffer raw; /* a window on the file, which starts at raw_offset */
@@ -38,9 +33,10 @@ struct lines {
     struct buffer decoded;
 };
 
-/* Rejects what is known not to be text. Sets the encoding if the first bytes show it, and moves
- * past a byte order mark. */
-MUST_USE enum pawl_error lines_begin(struct lines *lines, struct pawl_diag *diag);
+/* Rejects what is known not to be text. Sets the encoding to that of a byte order mark, which it
+ * moves past; else to `encoding`, which may be NULL; else to that of the type; else to UTF-8. */
+MUST_USE enum pawl_error lines_begin(struct lines *lines, const char *encoding,
+                                     struct bytes media_type, struct pawl_diag *diag);
 /* Returns the next line without its end, which lasts until the next call. Its `data` is NULL at the
  * end of the file. Returns PAWL_E_INVALID with the line's number, or an error of the source. */
 MUST_USE enum pawl_error lines_next(struct lines *lines, struct bytes *line_out,

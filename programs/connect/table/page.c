@@ -1,7 +1,6 @@
 #include "programs/connect/table/page.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 
 #include "programs/common/rules/numbers.h"
 #include "programs/connect/call/values.h"
@@ -153,8 +152,6 @@ static enum pawl_error row_read(struct reader *reader)
 static enum pawl_error page_fill(struct reader *reader)
 {
     struct value_cursor names = value_cursor_of(buffer_bytes(&reader->layout.names));
-    reader->count = reader->nodes = reader->named_count = 0;
-    buffer_reset(&reader->rows);
     for (uint32_t i = 0; i < reader->layout.count; i++)
         reader->named_count += cell_next(&names).size > 0;
 
@@ -173,39 +170,17 @@ static enum pawl_error page_fill(struct reader *reader)
     }
 }
 
-static enum pawl_error file_scan(struct reader *reader)
+static enum pawl_error first_page_read(struct reader *reader)
 {
-    buffer_done(&reader->layout.names);
-    if (!reader->request->is_json_lines)
-        TRY(layout_find(&reader->lines, reader->request->wishes, &reader->layout, reader->diag));
+    const struct page_request *request = reader->request;
+    TRY(lines_begin(&reader->lines, request->encoding, request->media_type, reader->diag));
+    if (!request->is_json_lines)
+        TRY(layout_find(&reader->lines, request->wishes, &reader->layout, reader->diag));
     TRY(page_fill(reader));
 
     for (reader->total = reader->count; reader->row.size > 0; reader->total++)
         TRY(row_read(reader));
     return PAWL_OK;
-}
-
-static enum pawl_error first_page_read(struct reader *reader)
-{
-    const struct page_request *request = reader->request;
-    struct lines *lines = &reader->lines;
-    snprintf(lines->encoding, sizeof lines->encoding, "%s",
-             request->encoding != NULL ? request->encoding : "");
-    TRY(lines_begin(lines, reader->diag));
-    if (lines->encoding[0] != '\0')
-        return file_scan(reader);
-
-    snprintf(lines->encoding, sizeof lines->encoding, ENCODING_UTF8);
-    const enum pawl_error error = file_scan(reader);
-    if (error == PAWL_OK || !lines->is_undecodable || lines->has_unicode)
-        return error;
-
-    lines->is_undecodable = false;
-    lines->is_guessed = request->fallback == NULL;
-    lines->next = (struct line_position){0};
-    snprintf(lines->encoding, sizeof lines->encoding, "%s",
-             lines->is_guessed ? ENCODING_WESTERN : request->fallback);
-    return file_scan(reader);
 }
 
 /* ---- the cursor ---- */
@@ -303,8 +278,7 @@ static void doubt_report(const struct reader *reader, struct pawl_diag *doubt)
         wishes.first_column.size == 0 && reader->layout.count > 0 &&
         reader->layout.count <= MESSAGE_CELLS_MAX)
         (void)diag_fail(doubt, PAWL_E_INVALID,
-                        "there are no rows, and \"%.*s\" may be a message instead of a header; set "
-                        "'header' to the name of the first column",
+                        "there are no rows, and \"%.*s\" may be a message instead of a header",
                         (int)name.size, (const char *)name.data);
 }
 

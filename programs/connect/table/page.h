@@ -12,11 +12,11 @@ struct page_request {
     struct bytes file_id; /* a cursor is valid only for the same one */
     bool is_json_lines;
     struct layout_wishes wishes;
-    const char *encoding; /* NULL: UTF-8, or else the fallback */
-    const char *fallback; /* NULL: Windows-1252, if the text looks like it */
+    const char *encoding; /* NULL: not stated */
+    struct bytes media_type;
     uint32_t rows_max;
     bool takes_short_rows;   /* their missing cells are null */
-    struct pawl_diag *doubt; /* optional: gets a warning about the layout */
+    struct pawl_diag *doubt; /* optional: gets a doubt about the header */
     struct bytes after;      /* the cursor of the previous page; empty or null: this is the first */
 };
 

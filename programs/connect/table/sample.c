@@ -52,6 +52,9 @@ static struct sample_row row_of(const struct record *record, struct bytes sought
     }
 
     row.is_sought = sought.size > 0 && bytes_equal(first, sought);
+    row.is_lower_case = first.size > 0 && islower(first.data[0]);
+    for (size_t i = 0; i < first.size; i++)
+        row.word_count += first.data[i] != ' ' && (i == 0 || first.data[i - 1] == ' ');
     return row;
 }
 

@@ -20,6 +20,8 @@ struct sample_row {
     struct line_position start;
     bool follows_gap, follows_blank_line;
     bool is_sought;
+    bool is_lower_case;            /* its first text starts that way */
+    size_t word_count;             /* of that text */
     uint8_t kinds[SAMPLE_COLUMNS]; /* enum cell_kind */
 };
 

@@ -7,7 +7,6 @@
 
 #include "programs/sql/database/times.h"
 #include "proto/text/json_build.h"
-#include "runtime/log.h"
 
 enum { TEXT_BYTES = 400, EXPONENT_MAX = 1000000 };
 
@@ -257,27 +256,21 @@ static const char *change_of(const struct columns *columns, const struct target_
     return NULL;
 }
 
-static bool scale_check(const struct columns *columns, struct target_column *column,
-                        const struct cell *cell, struct failure *failure)
+static bool scale_check(const struct target_column *column, const struct cell *cell,
+                        struct failure *failure)
 {
-    if (column->scale < 0 || column->has_warned || cell->kind == CELL_BYTES ||
-        scale_of(cell->text) <= column->scale)
+    if (column->scale < 0 || cell->kind == CELL_BYTES || scale_of(cell->text) <= column->scale)
         return true;
-    if (columns->source->dialect == DIALECT_MARIADB || columns->target->dialect == DIALECT_MARIADB)
-        return failure_set(failure, FAILURE_DATA,
-                           "column '%s' keeps %ld digits after the point, and would round "
-                           "'%.*s'; change the column, or round the value in the query",
-                           cell->name, column->scale, TEXT_OF(cell->text));
-    log_print("warn", "%s: a copy from %s rounds column '%s' to %ld digits after the point",
-              columns->target->name, columns->source->name, cell->name, column->scale);
-    column->has_warned = true;
-    return true;
+    return failure_set(failure, FAILURE_DATA,
+                       "column '%s' keeps %ld digits after the point, and would round '%.*s'; "
+                       "change the column, or round the value in the query",
+                       cell->name, column->scale, TEXT_OF(cell->text));
 }
 
 bool columns_check(const struct columns *columns, const struct cell *cells, struct failure *failure)
 {
     for (size_t i = 0; i < columns->count; i++) {
-        struct target_column *column = &columns->at[i];
+        const struct target_column *column = &columns->at[i];
         const struct cell *cell = &cells[i];
         const bool is_null = cell->text.data == NULL;
         const char *change = is_null ? (column->replaces_null ? "generate a value for" : NULL)
@@ -289,7 +282,7 @@ bool columns_check(const struct columns *columns, const struct cell *cells, stru
                                "or convert the value in the query",
                                cell->name, column->definition, change,
                                TEXT_OF(is_null ? BYTES_LITERAL("null") : cell->text));
-        if (!is_null && !scale_check(columns, column, cell, failure))
+        if (!is_null && !scale_check(column, cell, failure))
             return false;
     }
     return true;

@@ -29,7 +29,7 @@ struct target_column {
     enum column_kind kind;
     long scale, length;     /* negative: any */
     const char *definition; /* such as enum('a','b') */
-    bool replaces_null, has_warned;
+    bool replaces_null;
 };
 
 struct columns {
@@ -43,7 +43,6 @@ struct columns {
 /* Asks the target. In PostgreSQL, the temporary table must exist. */
 bool columns_read(struct columns *columns, const struct plan *plan, struct connection *target,
                   struct failure *failure);
-/* Between two PostgreSQL databases, rounding to a column's scale is logged instead. */
 bool columns_check(const struct columns *columns, const struct cell *cells,
                    struct failure *failure);
 

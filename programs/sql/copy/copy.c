@@ -12,6 +12,7 @@
 #include "programs/sql/database/times.h"
 #include "proto/base/failpoint.h"
 #include "proto/text/base64.h"
+#include "proto/value/counted.h"
 #include "proto/value/value_sum.h"
 
 enum { KEY_CHARACTERS_MAX = 255 };
@@ -41,7 +42,9 @@ struct stream {
     struct arena row;             /* the current row, converted for the other dialect */
     size_t key_columns[KEY_COLUMNS_MAX];
     uint32_t rows;
-    struct buffer last; /* the key of the last row that was loaded */
+    struct buffer last;      /* the key of the last row that was loaded */
+    struct buffer sequences; /* string values: the names of those that the copy does not advance */
+    uint32_t sequence_count;
     bool is_loading, has_target_failed;
 };
 
@@ -58,6 +61,14 @@ static bool columns_find(const char *const *columns, size_t count, const struct 
     return true;
 }
 
+static bool sequence_take(void *self, const struct cell *cells, size_t, struct failure *failure)
+{
+    struct stream *stream = self;
+    pack_string(&stream->sequences, cells[0].text);
+    stream->sequence_count++;
+    return !stream->sequences.is_failed || failure_no_memory(failure);
+}
+
 static bool target_open(struct stream *stream, struct failure *failure)
 {
     const struct plan *plan = &stream->copy->plan;
@@ -69,8 +80,15 @@ static bool target_open(struct stream *stream, struct failure *failure)
                insert_begin(&stream->insert, arena);
     }
     struct statement formats = {.sql = formats_sql}, stage = {.sql = stream->writes.stage};
-    struct batch batch = {
-        .begins = true, .statements = (struct statement *const[]){&formats, &stage}, .count = 2};
+    struct statement sequences;
+    struct batch batch = {.begins = true,
+                          .statements = (struct statement *const[]){&formats, &stage, &sequences},
+                          .count = 3};
+    if (!plan_sequences(plan, arena, &sequences, failure))
+        return false;
+
+    sequences.row_take = sequence_take;
+    sequences.user = stream;
     stream->is_loading = connection_run(target, &batch, failure) &&
                          columns_read(&stream->columns, plan, target, failure) &&
                          load_begin(&stream->load, stream->writes.load, failure);
@@ -376,6 +394,22 @@ static bool stage_merge(struct stream *stream, struct transaction *transaction)
            (completed == 0 && target_fail(stream->copy, &transaction->failure));
 }
 
+static void result_pack(const struct stream *stream, struct buffer *out)
+{
+    const struct counted result = counted_map(out);
+    pack_pair_unsigned(out, "rows", stream->rows);
+    pack_text(out, "after");
+    pack_value(out, stream->rows > 0 ? buffer_bytes(&stream->last) : stream->copy->plan.after);
+    out->is_failed |= stream->last.is_failed;
+
+    if (stream->sequence_count > 0) {
+        pack_text(out, "sequences");
+        pack_array(out, stream->sequence_count);
+        buffer_append(out, stream->sequences.data, stream->sequences.size);
+    }
+    counted_close(result);
+}
+
 static bool copy_run(struct transaction *transaction, struct buffer *result)
 {
     const struct copy *copy = transaction->user;
@@ -399,13 +433,9 @@ static bool copy_run(struct transaction *transaction, struct buffer *result)
         return false;
     const bool has_succeeded =
         stage_fill(&stream, transaction) && stage_merge(&stream, transaction);
-    if (has_succeeded) {
-        pack_map(result, 2);
-        pack_pair_unsigned(result, "rows", stream.rows);
-        pack_text(result, "after");
-        pack_value(result, stream.rows > 0 ? buffer_bytes(&stream.last) : copy->plan.after);
-        result->is_failed |= stream.last.is_failed;
-    }
+    if (has_succeeded)
+        result_pack(&stream, result);
+    buffer_done(&stream.sequences);
     buffer_done(&stream.last);
     buffer_done(&stream.insert.values);
     arena_done(&stream.row);

@@ -296,6 +296,30 @@ bool plan_columns(const struct plan *plan, enum dialect dialect, struct arena *a
            failure_no_memory(failure);
 }
 
+bool plan_sequences(const struct plan *plan, struct arena *arena, struct statement *statement_out,
+                    struct failure *failure)
+{
+    /* The sequence of an identity depends on its column, and a default depends on its sequence. */
+    static const char sql[] =
+        "select distinct s.oid::regclass::text as name from pg_attribute a "
+        "join pg_attribute staged on staged.attrelid = '" STAGE "'::regclass "
+        "and staged.attname = a.attname "
+        "left join pg_attrdef f on f.adrelid = a.attrelid and f.adnum = a.attnum "
+        "join pg_class s on s.relkind = 'S' and s.oid in ("
+        "select objid from pg_depend where classid = 'pg_class'::regclass "
+        "and refclassid = 'pg_class'::regclass and refobjid = a.attrelid "
+        "and refobjsubid = a.attnum union all "
+        "select refobjid from pg_depend where classid = 'pg_attrdef'::regclass and objid = f.oid) "
+        "where a.attnum > 0 and a.attrelid = "
+        "concat_ws('.', quote_ident($1::text), quote_ident($2::text))::regclass order by 1";
+    struct parameter *all = arena_array(arena, 2, sizeof *all);
+
+    *statement_out = (struct statement){.sql = sql, .parameters = all, .parameter_count = 2};
+    return (all != NULL && name_bind(plan->schema, arena, &all[0]) &&
+            name_bind(plan->table, arena, &all[1])) ||
+           failure_no_memory(failure);
+}
+
 bool plan_index(const struct plan *plan, struct arena *arena, struct statement *statement_out,
                 struct failure *failure)
 {

@@ -58,6 +58,10 @@ bool plan_writes(const struct plan *plan, enum dialect dialect, const char *cons
 /* A statement that describes each column of the target, for columns.h. */
 bool plan_columns(const struct plan *plan, enum dialect dialect, struct arena *arena,
                   struct statement *statement_out, struct failure *failure);
+/* Only in PostgreSQL, once the temporary table exists: a statement that returns the names of the
+ * sequences from which the written columns take their defaults. */
+bool plan_sequences(const struct plan *plan, struct arena *arena, struct statement *statement_out,
+                    struct failure *failure);
 /* Only in MariaDB: a statement that returns the unique indexes with the columns of `upsert`. */
 bool plan_index(const struct plan *plan, struct arena *arena, struct statement *statement_out,
                 struct failure *failure);

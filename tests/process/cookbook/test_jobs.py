@@ -151,7 +151,7 @@ def import_a_csv_file(office):
     csv.writer(text, delimiter=';').writerows(
         [('Customers', '', ''), ('', '', ''), ('id', 'name', 'city'), *rows, ('', '', '')])
     office.stub.answers['/crm/exports/customers.csv'] = raw(text.getvalue().encode('cp1252'),
-                                                            'text/csv')
+                                                            'text/csv; charset=windows-1252')
 
     assert office.run('import-customers') == {'imported': len(rows)}
     assert office.database.query('select * from customers order by id') == rows

@@ -271,13 +271,20 @@ def case_a_response_keeps_its_digits_and_its_text(test):
         assert shop.result(get('/lines')) == '1\n'
         assert shop.result(get('/aws')) == {}
         assert 'not UTF-8' in shop.error(get('/latin'))['detail']
-    assert 'exact: true' not in shop.connector.log()
 
-    for _ in range(2):
-        assert shop.result(only(http('get', stub.at('/numbers'))))[0] == 123456789012345.12
-    assert shop.result(only(http('get', stub.at('/latin')))) == 'S/Zsbg=='
-    assert shop.connector.log().count('/numbers has a number with more digits') == 1
-    assert '/latin is text that cannot be decoded' in shop.connector.log()
+    def plain(path, **more):
+        return http('get', stub.at(path), **more)
+
+    assert "is rounded: '.[0]'; set 'exact'" in shop.doubt(only(plain('/numbers')))
+    test.pawl_ok('wf', 'retry', f'd{shop.count}', '--accept')
+    accepted = test.pawl_ok('-o', 'json', 'wf', 'result', f'd{shop.count}').json
+    assert accepted[0] == 123456789012345.12
+    assert shop.result(only(plain('/numbers', exact=False))) == accepted
+    assert shop.result(only({**plain('/numbers'), 'output': {'as': '.[1]'}})) == 1.5
+    assert 'is rounded' in shop.doubt(only({**plain('/numbers'), 'output': {'as': '.[2]'}}))
+    for path in ('/latin', '/lines'):
+        assert 'passed on in base64' in shop.doubt(only(plain(path)))
+    assert shop.result(only(plain('/latin', output='raw'))) == 'S/Zsbg=='
 
 
 @pytest.mark.shared

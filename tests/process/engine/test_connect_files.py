@@ -300,6 +300,10 @@ def case_files_are_read_and_written(test):
         assert shop.result(call('pawl.file.read', file='${ . }', format=form),
                            store.plant(content)) == value
 
+    titled = store.plant(b'Report;Staff\nname;city\nAnn;Rome')
+    assert 'line 2 was read as a row, but may be the header instead of line 1' in shop.doubt(
+        call('pawl.file.rows', file='${ . }'), titled)
+
     damaged = store.plant(b'a,b\n' + b'1,2\n' * 50_000)
     (store.folder / damaged['$file']).write_bytes(b'a,b\n' + b'1,2\n' * 49_999 + b'1,3\n')
     wide = b'\xef\xbb\xbfa,b\n' + (b'1,' + b'x' * 900 + b'\n') * 300
@@ -307,37 +311,56 @@ def case_files_are_read_and_written(test):
     (store.folder / damaged_wide['$file']).write_bytes(wide.replace(b'1', b'9', 1))
     for step, file, arguments, kind, text in (
             ('rows', store.plant(b'a,b\n1,2\n3'), {'limit': 1}, 'validation', 'a.bin: line 3'),
+            ('rows', store.plant(b'a\nS\xeak'), {}, 'validation', 'line 2 is not UTF-8'),
             ('rows', damaged, {}, 'runtime', ''),
             ('rows', damaged_wide, {}, 'runtime', ''),
             ('rows', written, {'encoding': 'ansi'}, 'configuration', "unknown encoding 'ansi'"),
-            ('read', store.plant(b'\xe4'), {}, 'validation', 'not UTF-8'),
+            ('read', store.plant(b'a\n\xe4'), {}, 'validation', 'line 2 is not UTF-8'),
             ('read', store.plant(b'<a>'), {'format': 'xml'}, 'validation', 'incomplete')):
         error = shop.error(call(f'pawl.file.{step}', file='${ . }', **arguments), file)
         assert (kind_of(error), text in error['detail']) == (kind, True), error
 
 
-def case_a_name_that_contradicts_the_content_gets_a_warning(test):
+def case_a_name_that_contradicts_the_content_is_rejected(test):
     shop, store = start(test)
-    shop.stub.answers['/in'] = lambda _: (200, {}, {})
     rows, source = {'rows': [{'a': 1, 'b': 2}]}, {'from': store.plant(b'a,b\n1,2\n', 'a.csv')}
 
-    def warning_of(tasks):
-        shop.result(tasks)
-        history = test.pawl_ok('-o', 'json', 'wf', 'history', f'd{shop.count}').json
-        return ''.join(event.get('warning', '') for event in history['events'])
-
     for name, content, expected in (
-            ('Report.XLSX', rows, '*.xlsx is written as CSV'),
-            ('report.json', source, '*.json is written as CSV'),
-            ('report.tsv', rows, '*.tsv is written without tabs'),
-            ('report.xlsx', {'text': 'a,b'}, '*.xlsx is written as plain text'),
-            ('report.pdf', {'text': 'JVBERi0='}, '*.pdf is written as plain text'),
+            ('Report.XLSX', rows, '*.xlsx would be CSV'),
+            ('report.json', source, '*.json would be CSV'),
+            ('report.tsv', rows, '*.tsv would have no tabs'),
+            ('report.xlsx', {'text': 'a,b'}, '*.xlsx would be plain text'),
+            ('report.pdf', {'text': 'JVBERi0='}, '*.pdf would be plain text'),
             ('report.tsv', {**rows, 'delimiter': '\t'}, ''), ('report.xlsx.csv', source, ''),
             ('report.jsonl', rows, ''), ('report.txt', rows, ''), ('report', rows, ''),
             ('report.json', {'text': '{}'}, ''), ('report.pdf', {'text': '%PDF-1.4'}, ''),
             ('report.xlsx', {'$base64': 'UEsDBA=='}, '')):
-        warning = warning_of(call('pawl.file.write', name=name, **content))
-        assert expected in warning and bool(warning) == bool(expected), name
+        task = call('pawl.file.write', name=name, **content)
+        assert expected in shop.error(task)['detail'] if expected else shop.result(task), name
 
-    sent = only(http('post', shop.stub.at('/in'), files={'a': {'name': 'a.xlsx', **rows}}))
-    assert '*.xlsx is written as CSV' in warning_of(sent)
+    for content in (rows, source, {'text': 'a'}, {'text': '${ . }'}):
+        file = shop.result(call('pawl.file.write', name='Invoice 2026/17.csv', **content),
+                           source['from'])
+        assert file['name'] == 'Invoice 2026_17.csv'
+
+
+def case_rows_reach_a_service_unchanged_or_as_stated(test):
+    shop, _ = start(test)
+    bodies = []
+    shop.stub.answers['/in'] = lambda asked: (bodies.append(asked.body), (200, {}, {}))[1]
+    rows = {'rows': [{'phone': '+49 30 1234'}]}
+
+    def put(**arguments):
+        return only(http('put', shop.stub.at('/in'), **arguments))
+
+    head = {'dsl': '1.0.3', 'namespace': 'default', 'name': 'unstated', 'version': '1.0.0'}
+    for arguments in ({'file': rows}, {'files': {'a': [{'text': 'a'}, rows]}}):
+        text = json.dumps({'document': head, 'do': put(**arguments)})
+        outcome = test.pawl('-o', 'json', 'def', 'deploy', test.write('unstated.json', text))
+        assert outcome.code != 0 and 'spreadsheet-upload' in str(outcome)
+    assert 'no request was sent' in shop.error(put(file='${ . }'), rows)['detail']
+
+    for more in ({'exact': True}, {'exact': False}, {'name': 'a.jsonl'}):
+        shop.result(put(file=rows | more))
+    assert bodies == ['phone\r\n+49 30 1234\r\n', "\ufeffphone\r\n'+49 30 1234\r\n",
+                      '{"phone":"+49 30 1234"}\n']

@@ -205,9 +205,9 @@ def case_files_of_rows_are_joined(test):
     assert 'is null' in shop.error(join('all.csv', **{'from': [*parts, None]}))['detail']
 
     short = files.put('bank.csv', b'Bank;Main\n\na;b;c;d\n1;2;3;4\n5;6;7;8\nBalance;9\n')
-    page = shop.result(only(call('pawl.file.rows', file=short, shortRows=True)))
+    page = shop.result(only(call('pawl.file.rows', file=short, shortRows=True, header='a')))
     assert page['rows'][2] == {'a': 'Balance', 'b': '9', 'c': None, 'd': None}
-    assert 'skipped line 1' in shop.connector.log()
+    assert 'skipped line 1' in shop.doubt(only(call('pawl.file.rows', file=short, shortRows=True)))
 
 
 def case_a_single_column_with_nulls_is_read_again(test):
@@ -219,7 +219,7 @@ def case_a_single_column_with_nulls_is_read_again(test):
     assert shop.result(only(call('pawl.file.rows', file=file)))['rows'] == rows[1::2]
 
     titled = files.put('b.csv', b'Customers\n\nname\nAnn\n')
-    assert 'not be the header' in shop.error(only(call('pawl.file.rows', file=titled)))['detail']
+    assert 'may be the header' in shop.doubt(only(call('pawl.file.rows', file=titled)))
 
 
 @pytest.mark.slow

@@ -105,10 +105,9 @@ def check_errors(copier):
         copier.fails('validation', 'null in its key',
                      values('(1, 1), (1, 2), (1, 3), (1, null), (2, 1)'), ['a', 'b'], 't', rows)
     copier.target.query('create table cents (a numeric(10, 2), c varchar(2))')
-    assert 'rounds column' not in copier.program.log()
-    copier.copy('select 1.005 as a', ['a'], 'cents')
-    assert copier.target.query('select a::text from cents') == [('1.01',)]
-    assert "rounds column 'a' to 2 digits" in copier.program.log()
+    copier.fails('validation', "would round '1.005'", 'select 1.005 as a', ['a'], 'cents')
+    copier.copy('select 1.500 as a', ['a'], 'cents')
+    assert copier.target.query('select a::text from cents') == [('1.50',)]
     copier.fails('validation', 'trailing spaces', "select 'ab ' as c", ['c'], 'cents')
     copier.target.query('truncate t')
     one, many = 'select 1 as a', 'from generate_series(1, 9000) a'
@@ -131,6 +130,17 @@ def check_errors(copier):
             ('configuration', 'sql.erp, which this', one, ['a'], 't', {'from': 'erp'})):
         copier.fails(kind, text, query, key, into, **more)
     assert copier.target.query('select * from t') == []
+
+
+def check_sequences(copier):
+    copier.target.script(
+        'create sequence shared;\n'
+        'create table "Own" (a int generated always as identity, b serial, c serial, '
+        "d int default nextval('shared'))")
+    result = copier.result({'call': 'sql.shipping', 'with': {
+        'copy': {'from': 'crm', 'query': 'select 1 as a, 2 as b, 3 as d', 'key': ['a']},
+        'into': {'table': 'Own'}}})
+    assert sorted(result['sequences']) == ['"Own_a_seq"', '"Own_b_seq"', 'shared']
 
 
 def check_memory(copier):
@@ -215,8 +225,8 @@ def check_example(copier):
 
 def case_batches_are_copied_exactly_once(test):
     copier = Copier(test)
-    for check in (check_memory, check_values, check_upserts, check_errors, check_crashes,
-                  check_example):
+    for check in (check_memory, check_values, check_upserts, check_errors, check_sequences,
+                  check_crashes, check_example):
         check(copier)
     copier.program.terminate()
     assert copier.program.wait() == 0

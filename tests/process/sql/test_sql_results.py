@@ -3,7 +3,6 @@ import json
 import time
 
 import pytest
-from cluster import wait_until
 from databases import DIALECTS, SqlService, server_start, sql_task
 from named_services import serve
 from stored_files import StoredFiles
@@ -37,7 +36,7 @@ def case_a_query_becomes_a_file(test, dialect):
         {'sql': report(server, 1) + ' where seq < 0',
          'file': {'name': 'b.csv', 'delimiter': ';', 'exact': True}},
         {'sql': 'select 1 as n', 'file': {'name': 'c.jsonl'}},
-        {'sql': 'select t from times', 'file': {'name': 'd.xlsx'}},
+        {'sql': 'select t from times', 'file': {'name': 'd.csv'}},
         resource='local', readOnly=True))['results']
 
     assert large['rowCount'] == 7000
@@ -46,12 +45,11 @@ def case_a_query_becomes_a_file(test, dialect):
     assert files.read(empty['file']) == b'n;note;gap\r\n'
     assert json.loads(files.read(lines['file'])) == {'n': 1}
     assert files.rows(times['file']) == [{'t': '2026-03-01T10:00:00'}]
-    wait_until('the warning', lambda: '*.xlsx is written as CSV' in service.program.log())
-    assert service.program.log().count('a file named') == 1
 
     before = sorted(path for path in files.folder.rglob('*') if path.is_file())
     for sql, file, kind in ((report(server, 20_000), {'name': 'e.csv'}, 'validation'),
                             ('delete from items', {'name': 'e.csv'}, 'configuration'),
+                            ('select 1', {'name': 'e.xlsx'}, 'configuration'),
                             ('select 1', 'e.csv', 'configuration')):
         error = service.error(sql_task('delete from items', {'sql': sql, 'file': file}))
         assert error['type'] == kind, error

@@ -95,11 +95,11 @@ static void test_content_is_read_by_its_type(void **state)
         {"text/html; charset=Shift_JIS", "\x93\xfa\x96\x7b", "\"日本\""},
         {"text/plain", "\xff\xfe\xe5\x65", "\"日\""},
         {"text/plain; charset=utf-16", "\x65\xe5", "\"日\""},
-        {"text/plain; charset=us-ascii", "Köln", "\"Köln\""},
+        {"text/plain; charset=binary", "Köln", "\"Köln\""},
         {"text/plain; charset=iso-8859-1", "\xef\xbb\xbfKöln", "\"Köln\""},
         {"application/xml", "<?xml encoding='latin1'?>\xf6", "\"<?xml encoding='latin1'?>ö\""},
         {"application/json; charset=iso-8859-1", "\"\xf6\"", "\"ö\""},
-        {"application/json; charset=iso-8859-1", "\"ö\"", "\"ö\""},
+        {"application/xml", "<?xml encoding='utf-16'?>ö", "\"<?xml encoding='utf-16'?>ö\""},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct buffer value = {0}, json = {0};
@@ -119,13 +119,15 @@ static void test_text_that_cannot_be_decoded_is_an_error(void **state)
 {
     (void)state;
     static const char *const types[] = {"text/plain; charset=utf-8", "text/plain; charset=x-none",
-                                        "text/plain; charset=ascii//IGNORE"};
+                                        "text/plain; charset=ascii//IGNORE",
+                                        "text/plain; charset=us-ascii"};
     for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
         struct buffer value = {0};
         struct pawl_diag diag;
         assert_int_equal(
-            content_read(BYTES_LITERAL("K\xf6ln"), bytes_string(types[i]), &value, &diag),
+            content_read(BYTES_LITERAL("a\nK\xf6ln\nb"), bytes_string(types[i]), &value, &diag),
             PAWL_E_INVALID);
+        assert_non_null(strstr(diag.text, "line 2 is not"));
         buffer_done(&value);
     }
 }

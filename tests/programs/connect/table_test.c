@@ -116,15 +116,24 @@ static void test_a_sheet_gives_the_same_rows_however_it_is_saved(void **state)
         "Sales\r\nIn euros, net\r\n" SHEET,
         "Account:;17\r\n\r\n" SHEET,
         ";id;name;sum;;\n;1;Müller;1,50;;\n;2;\"a\n\"\"b\"\"\";;;\n"};
-    static const char *const encodings[][2] = {{"UTF-8", ""},          {"UTF-8", "\ufeff"},
-                                               {"WINDOWS-1252", ""},   {"UTF-16LE", ""},
-                                               {"UTF-16LE", "\ufeff"}, {"UTF-16BE", "\ufeff"}};
+    static const struct {
+        const char *name, *mark;
+        struct page_request request;
+    } encodings[] = {
+        {"UTF-8", "", {}},
+        {"UTF-8", "", {.media_type = {(const uint8_t *)"a/b; charset=binary", 19}}},
+        {"UTF-8", "\ufeff", {.encoding = "windows-1252"}},
+        {"CP1252", "", {.encoding = "windows-1252"}},
+        {"CP1252", "", {.media_type = {(const uint8_t *)"a/b; charset=latin1", 19}}},
+        {"MAC", "", {.encoding = "mac", .media_type = {(const uint8_t *)"a/b; charset=utf8", 17}}},
+        {"UTF-16LE", "", {.encoding = "utf-16le"}},
+        {"UTF-16LE", "\ufeff", {}},
+        {"UTF-16BE", "\ufeff", {}}};
 
     FOR_EACH (text, sheets)
-        FOR_EACH (encoding, encodings)
-            assert_string_equal(outcome_of(formatted("%s%s", (*encoding)[1], *text), (*encoding)[0],
-                                           (struct page_request){0}),
-                                CLEAN);
+        FOR_EACH (at, encodings)
+            assert_string_equal(
+                outcome_of(formatted("%s%s", at->mark, *text), at->name, at->request), CLEAN);
 }
 
 static void test_unusual_tables(void **state)
@@ -164,14 +173,11 @@ static void test_the_name_of_the_first_column_finds_the_header_below_any_title(v
     static const char *const titles[] = {
         "",         "sep=;\n", "Report;Staff\n", "Sorted by;Straße\n", "Report;Staff\nBy;Bob\n;\n",
         "a,b,c,d\n"};
-    static const char *const encodings[] = {"UTF-8", "CP1252"};
     const struct page_request request = {.wishes.first_column = BYTES_LITERAL("Straße")};
 
     FOR_EACH (title, titles)
-        FOR_EACH (encoding, encodings)
-            assert_string_equal(
-                outcome_of(formatted("%sStraße;Ort\nRing;Wien", *title), *encoding, request),
-                "[{\"Straße\":\"Ring\",\"Ort\":\"Wien\"}]");
+        assert_string_equal(outcome_of(formatted("%sStraße;Ort\nRing;Wien", *title), NULL, request),
+                            "[{\"Straße\":\"Ring\",\"Ort\":\"Wien\"}]");
 
     assert_string_equal(outcome_of("Report\nStraße\nRing", NULL, request),
                         "[{\"Straße\":\"Ring\"}]");
@@ -216,9 +222,9 @@ static void test_the_first_page_names_what_is_wrong_anywhere(void **state)
         {"1,Ann\n2,Bob", "looks like data"},
         {"ann@example.com\nbob@example.com", "looks like data"},
         {"name\nSmith, Ann\nJones, Bob", "line 2 may or may not be the header"},
-        {"Report\n\nname\nAnn", "line 1 may or may not be the header"},
-        {formatted("a,b\nü,1\n%s\xfc,2", rows), "line 153 is not UTF-8, although earlier"},
-        {"a,b\nM\xfcller,1\nü,2", "line 3 is UTF-8, but an earlier line is not"}};
+        {"Report\n\nid\n1\n2", "line 3 looks like a second header, below line 1"},
+        {formatted("a,b\nü,1\n%s\xfc,2", rows), "line 153 is not UTF-8"},
+        {"a,b\nM\xfcller,1\nü,2", "line 2 is not UTF-8"}};
 
     FOR_EACH (at, cases)
         rejection_check((*at)[0], NULL, (struct page_request){0}, (*at)[1]);
@@ -227,13 +233,13 @@ static void test_the_first_page_names_what_is_wrong_anywhere(void **state)
     rejection_check("a,b", NULL, (struct page_request){.after = value_empty_map}, "not the cursor");
 }
 
-static void test_a_layout_that_clean_files_have_too_gives_a_warning(void **state)
+static void test_a_layout_that_clean_files_have_too_gives_a_doubt(void **state)
 {
     (void)state;
     static const struct {
         const char *text;
         int64_t total;
-        const char *warning;
+        const char *doubt;
     } cases[] = {{"Sales\n" SHEET, 2, NULL},
                  {"Sales\nMarch\nAccount:;17\n\n" SHEET, 2, NULL},
                  {"name,age\nAnn,NULL\nBo,3\nCy,4", 3, NULL},
@@ -250,6 +256,15 @@ static void test_a_layout_that_clean_files_have_too_gives_a_warning(void **state
                  {"name,zip\nAnn,SW1A\nBo,12345\nCy,54321", 3, "line 2 was read as a row"},
                  {"key,value\nname,Ann\nage,3\nrooms,4", 3, "line 2 was read as a row"},
                  {"name;mail\nAnn;unknown\nBo;b@b.c\nCy;c@b.c", 3, "line 2 was read as a row"},
+                 {"Report;Staff\nname;city\nAnn;Rome", 2, "line 2 was read as a row"},
+                 {"Report\n\nName\nAnn", 2, "line 3 was read as a row, but may be the header"},
+                 {"Report\nname\nAnn", 2, "the header instead of line 1"},
+                 {"Report\nID\n1\n2", 3, "line 2 was read as a row"},
+                 {"Report;\nID;\n1;\n2;", 3, "line 2 was read as a row"},
+                 {"Customer list\nName\nAnn", 2, "line 2 was read as a row"},
+                 {"# Date: 2026-03-01\n# By: Bob\nName\nAnn", 3, "line 3 was read as a row"},
+                 {"Full name\nAnn Lee\nBob\nCy Young", 3, NULL},
+                 {"Customer list\n2026-03-01\n\nName\nAnn", 3, "line 4 was read as a row"},
                  {"Report is not ready yet", 0, "\"Report is not ready yet\" may be a message"}};
 
     FOR_EACH (at, cases) {
@@ -261,7 +276,7 @@ static void test_a_layout_that_clean_files_have_too_gives_a_warning(void **state
 
         assert_int_equal(pages_read(&memory, request, &rows, &count, &diag), PAWL_OK);
         assert_int_equal(count, at->total);
-        assert_verdict(at->text, doubt.text[0] == '\0', doubt.text, at->warning);
+        assert_verdict(at->text, doubt.text[0] == '\0', doubt.text, at->doubt);
         buffer_done(&rows);
     }
 }
@@ -277,30 +292,79 @@ static void test_the_missing_cells_of_a_short_row_are_null_on_request(void **sta
     rejection_check("a;b\n1;2\nEnd", NULL, (struct page_request){0}, "shortRows");
 }
 
-static void test_only_western_text_is_taken_for_windows_1252(void **state)
+/* Puts the next cell in place of each asterisk. */
+static const char *filled(const char *layout, const char *const *cells)
+{
+    const char *text = "";
+    for (; *layout != '\0'; layout++)
+        text =
+            *layout == '*' ? formatted("%s%s", text, *cells++) : formatted("%s%c", text, *layout);
+    return text;
+}
+
+static void test_empty_rows_in_one_column_are_skipped(void **state)
 {
     (void)state;
-    static const char *const western[] = {"Größe 5 m² „Süd“",        "São João Conceição Simões",
-                                          "l’été à Besançon… œuvre", "Peña Nuñez ¿qué?",
-                                          "Søren Åse Ærø",           "così più città Niccolò",
-                                          "£5 €7 – 20 °C ½",         "Hämäläinen pää"};
-    static const char *const others[][2] = {
-        {"Иван", "CP1251"},   {"Νίκος", "CP1253"},    {"Michał Wałęsa", "CP1250"},
-        {"Łukasz", "CP1250"}, {"Dvořák", "CP1250"},   {"Němec", "CP1250"},
-        {"Győr", "CP1250"},   {"Horvatić", "CP1250"}, {"Gdańsk", "CP1250"},
-        {"Yılmaz", "CP1254"}, {"שלום", "CP1255"},     {"山田", "CP932"},
-        {"北京", "GBK"},      {"서울", "CP949"},      {"Müller", "MACINTOSH"},
-        {"Müller", "CP850"},  {"Köln", "CP850"}};
+    static const char *const columns[][4] = {{"name", "Ann", "Bob", "Cy"},
+                                             {"Full name", "Ann Lee", "Bob Day", "Cy Young"},
+                                             {"id", "17", "18", "19"},
+                                             {"E-mail", "a@b.c", "b@b.c", "c@b.c"}};
+    static const char *const layouts[] = {
+        "*\n*\n*\n*",        "*\n*\n\n*\n*\n",     "*\r\n*\r\n*\r\n\r\n*\r\n\r\n",
+        "\n\n*\n*\n*\n*",    "*\n\n*\n\n*\n\n*",   "*\n\"\"\n*\n\"\"\n*\n*",
+        "*;\n*;\n;\n*;\n*;", "\ufeff*\r*\r \r*\r*"};
 
-    FOR_EACH (at, western)
-        assert_string_equal(outcome_of(formatted("a\n%s", *at), "CP1252", (struct page_request){0}),
-                            formatted("[{\"a\":\"%s\"}]", *at));
-    FOR_EACH (at, others) {
+    FOR_EACH (at, columns)
+        FOR_EACH (layout, layouts) {
+            struct pawl_diag doubt = {};
+            const char *const *cell = *at;
+            assert_string_equal(
+                outcome_of(filled(*layout, cell), NULL, (struct page_request){.doubt = &doubt}),
+                formatted("[{\"%s\":\"%s\"},{\"%s\":\"%s\"},{\"%s\":\"%s\"}]", cell[0], cell[1],
+                          cell[0], cell[2], cell[0], cell[3]));
+            assert_string_equal(doubt.text, "");
+        }
+}
+
+static void test_no_encoding_is_guessed(void **state)
+{
+    (void)state;
+    static const char *const names[][2] = {{"Müller", "CP1252"},    {"Sęk", "CP1250"},
+                                           {"Иван", "CP1251"},      {"山田", "CP932"},
+                                           {"Müller", "MACINTOSH"}, {"Ann", "UTF-16LE"}};
+
+    FOR_EACH (at, names) {
         const char *text = formatted("a\n%s", (*at)[0]);
-        rejection_check(text, (*at)[1], (struct page_request){0}, "set 'encoding'");
+        rejection_check(text, (*at)[1], (struct page_request){0}, "or set 'encoding'");
         assert_string_equal(outcome_of(text, (*at)[1], (struct page_request){.encoding = (*at)[1]}),
                             formatted("[{\"a\":\"%s\"}]", (*at)[0]));
     }
+    rejection_check("1\n\"\xfc\"", NULL, (struct page_request){.is_json_lines = true},
+                    "line 2 is not UTF-8");
+}
+
+/* Release 0.8.0 has guessed this encoding. */
+static void test_a_cursor_keeps_its_encoding(void **state)
+{
+    (void)state;
+    struct memory memory = {BYTES_LITERAL("a\nAnn\nM\xfcller"), SIZE_MAX, 0};
+    struct buffer cursor = {}, page = {};
+    assert_int_equal(json_read(BYTES_LITERAL("{\"file\":\"f\",\"offset\":6,\"line\":2,\"rows\":1,"
+                                             "\"total\":2,\"encoding\":\"WINDOWS-1252\","
+                                             "\"delimiter\":\"\",\"names\":[\"a\"]}"),
+                               NULL, &cursor, NULL),
+                     PAWL_OK);
+
+    const struct page_request request = {.source = {memory_read, &memory},
+                                         .file_id = KEY("f"),
+                                         .encoding = "utf-8",
+                                         .rows_max = 1,
+                                         .after = buffer_bytes(&cursor)};
+    assert_int_equal(page_read(&request, &page, &(struct pawl_diag){}), PAWL_OK);
+    assert_string_equal(json_of(value_map_part(buffer_bytes(&page), KEY("rows"))),
+                        "[{\"a\":\"Müller\"}]");
+    buffer_done(&cursor);
+    buffer_done(&page);
 }
 
 static void test_json_lines(void **state)
@@ -376,9 +440,11 @@ int main(void)
         TEST(test_unusual_tables),
         TEST(test_the_name_of_the_first_column_finds_the_header_below_any_title),
         TEST(test_the_first_page_names_what_is_wrong_anywhere),
-        TEST(test_only_western_text_is_taken_for_windows_1252),
+        TEST(test_empty_rows_in_one_column_are_skipped),
+        TEST(test_no_encoding_is_guessed),
+        TEST(test_a_cursor_keeps_its_encoding),
         TEST(test_json_lines),
-        TEST(test_a_layout_that_clean_files_have_too_gives_a_warning),
+        TEST(test_a_layout_that_clean_files_have_too_gives_a_doubt),
         TEST(test_the_missing_cells_of_a_short_row_are_null_on_request),
         TEST(test_all_pages_together_read_the_file_a_few_times),
         TEST(test_rows_are_written_for_a_spreadsheet)};

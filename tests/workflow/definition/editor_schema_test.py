@@ -34,7 +34,7 @@ BEYOND = [
 # Rules of lint that judge what a valid definition would do.
 BEHAVIOUR = {"code-injection", "sql-injection", "discarded-export", "uncorrelated-listen",
              "unreachable-pause", "repeatable-write", "fall-through", "repeated-child",
-             "restarted-listen"}
+             "restarted-listen", "spreadsheet-upload"}
 
 
 def lint(pawl, documents):

@@ -107,6 +107,38 @@ static enum pawl_error http_check(struct compile *compile, struct bytes with)
     return endpoint_check(compile, part_of(with, "endpoint"));
 }
 
+/* Takes a file or a list of them. JSON Lines are never changed. */
+static enum pawl_error rows_check(struct compile *compile, struct bytes file, const char *key)
+{
+    struct node_elements items = node_elements_of(file);
+    for (struct bytes item; node_element_next(&items, &item);)
+        if (value_kind_of(item) == VALUE_MAP)
+            TRY(rows_check(compile, item, key));
+
+    const struct bytes name = value_map_string(file, BYTES_LITERAL("name"));
+    const uint8_t *dot = name.size > 0 ? memrchr(name.data, '.', name.size) : NULL;
+    if (part_of(file, "rows").size == 0 || part_of(file, "exact").size > 0 ||
+        (dot != NULL && is_one_of(bytes_of(dot + 1, (size_t)(name.data + name.size - dot - 1)),
+                                  WORDS("jsonl", "ndjson"))))
+        return PAWL_OK;
+
+    TRY(compile_warn(compile, node_key(file, "rows"),
+                     FINDING(compile, SPREADSHEET_UPLOAD, named_string("key", key)),
+                     "the service would get these rows with a byte order mark, and with an "
+                     "apostrophe before +49; set 'exact' to true for a program, or to false for a "
+                     "spreadsheet"));
+    compile_mark_blocking(compile, true);
+    return PAWL_OK;
+}
+
+static enum pawl_error uploads_check(struct compile *compile, struct bytes with)
+{
+    struct node_pairs fields = node_pairs_of(part_of(with, "files"));
+    for (struct node_pair field; node_pair_next(&fields, &field);)
+        TRY(rows_check(compile, field.value, "files"));
+    return rows_check(compile, part_of(with, "file"), "file");
+}
+
 static enum pawl_error run_check(struct compile *compile, struct bytes run)
 {
     const struct bytes language = part_of(part_of(run, "script"), "language");
@@ -143,6 +175,9 @@ static enum pawl_error unserved_check(struct compile *compile, struct bytes sour
 static enum pawl_error task_check(struct compile *compile, struct bytes source)
 {
     const struct bytes call = literal_of(part_of(source, "call")), with = part_of(source, "with");
+    if (bytes_equal(call, BYTES_LITERAL("http")) || bytes_equal(call, BYTES_LITERAL("openapi")) ||
+        bytes_have_prefix(call, BYTES_LITERAL("api.")))
+        TRY(uploads_check(compile, with));
     if (bytes_equal(call, BYTES_LITERAL("http")))
         return http_check(compile, with);
     if (bytes_equal(call, BYTES_LITERAL("mcp")))

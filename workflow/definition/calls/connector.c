@@ -1,5 +1,6 @@
 #include "workflow/definition/calls/connector.h"
 
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/files_guard.h"
 #include "workflow/definition/calls/argument_map.h"
@@ -138,7 +139,7 @@ SHAPE(openapi, .takes = SHAPE_MAP,
              MAYBE("parameters", members), MAYBE("authentication", authentication),
              MAYBE("output", output), MAYBE("redirect", truth), MAYBE("file", computed_map),
              MAYBE("files", computed_map), MAYBE("embedFiles", truth), MAYBE("store", text),
-             MAYBE("localNames", truth), MAYBE("sensitive", truth)));
+             MAYBE("localNames", truth), MAYBE("sensitive", truth), MAYBE("exact", truth)));
 
 SHAPE(host, .takes = SHAPE_HOST);
 SHAPE(port, .takes = SHAPE_PORT);
@@ -356,6 +357,9 @@ enum pawl_error compile_connector(struct compile *compile, struct bytes type, st
                       place, arguments);
     compile->takes_secrets = false;
     TRY(error);
+    if (connector->arguments == &openapi && node_get(node, "exact", &(struct bytes){}) &&
+        compile->definition->level < LEVEL_DOUBTS)
+        compile->definition->level = LEVEL_DOUBTS;
     if (connector->arguments == &shell || connector->arguments == &script)
         TRY(argument_map_translate(compile, type, node, arguments));
     if (value_map_is_true(node, BYTES_LITERAL("sensitive")))

@@ -38,6 +38,7 @@
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/warnings/result_doubt.h"
 
 static const struct msg_report *report_of(const struct decide *decide)
 {
@@ -236,6 +237,8 @@ static enum pawl_error report_completed(struct decide *decide, struct run *run, 
         return wf_undo_completed(decide, run, token);
     }
     TRY(wf_value_receive(decide, run, output, &event.value_number));
+    if (decide->command->kind == CMD_STEP_REPORT && report_of(decide)->doubt.size > 0)
+        TRY(wf_result_doubt_keep(decide, token, report_of(decide)->doubt, &event));
     TRY(wf_journal(decide, run, &event));
     wf_token_resume(token, event.value_number);
     if (wf_step_commits(run, step)) /* a child's work is final too */

@@ -160,6 +160,7 @@ static enum pawl_error report_again(struct replay *replay, const struct lived *l
                                 .step = event->step,
                                 .fence = event->fence,
                                 .warning = event->warning,
+                                .doubt = event->doubt,
                                 .outcome = is_failure ? REPORT_FAILED : REPORT_COMPLETED};
     if (is_failure) {
         struct problem problem;

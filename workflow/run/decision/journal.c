@@ -136,7 +136,7 @@ enum pawl_error wf_journal(struct decide *decide, struct run *run,
         return PAWL_E_NO_MEMORY;
     run->events[run->event_count++] = *event;
     run->event_bytes += EVENT_BYTES + event->task.size + event->type.size + event->value.size +
-                        event->detail.size + event->warning.size;
+                        event->detail.size + event->warning.size + event->doubt.size;
     if (event->original_task.size > 0)
         original_set(run, event->original_task);
     return PAWL_OK;

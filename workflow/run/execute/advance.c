@@ -32,6 +32,7 @@
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/warnings/answers.h"
+#include "workflow/run/warnings/result_doubt.h"
 #include "workflow/run/warnings/watch.h"
 
 /* What begins a task costs at least this much fuel, so that a loop of empty tasks ends too. */
@@ -354,7 +355,11 @@ static enum pawl_error task_leave(struct decide *decide, struct run *run, struct
             return PAWL_OK;
         TRY(losers_end(decide, run, token));
     }
-    const enum pawl_error error = output_make(decide, run, token, task, move.value, &number);
+    enum pawl_error error = token->row.result_doubt.size > 0
+                                ? wf_result_doubt_raise(decide, run, token, task)
+                                : PAWL_OK;
+    if (error == PAWL_OK)
+        error = output_make(decide, run, token, task, move.value, &number);
     if (error == PAWL_E_EXPRESSION)
         return output_fail(decide, run, token);
     if (error == PAWL_E_DOUBT)

@@ -37,7 +37,8 @@ static uint64_t id_of(const struct run *run, const struct task *task, const stru
     uint64_t sum = wf_sum(doubt->id, run->definition->tasks[task->index]->pointer);
     sum = wf_sum(sum, task->call_type);
     sum = wf_sum(sum, bytes_string(doubt_rule(doubt->check)->name));
-    sum = wf_sum(sum, doubt->subject.size > 0 ? doubt->subject : doubt->argument);
+    if (doubt->check != DOUBT_ROUNDED_NUMBER) /* its path differs from one response to the next */
+        sum = wf_sum(sum, doubt->subject.size > 0 ? doubt->subject : doubt->argument);
     return wf_sum(sum, doubt->expression) | 1; /* never 0 */
 }
 
