@@ -243,6 +243,7 @@ enum pawl_error replica_new(const struct replica_options *options,
     if (restored->are_members_lost)
         replica->options.member_count = 0; /* others may belong now: it hears of them */
     memcpy(replica->former_clusters, restored->former_clusters, sizeof replica->former_clusters);
+    memcpy(replica->former_ends, restored->former_ends, sizeof replica->former_ends);
     replica->now_us = options->clock.monotonic_us(options->clock.self);
     replica->begun_us = replica->last_turn_us = replica->now_us;
     options->entropy.fill(options->entropy.self, replica->seed, sizeof replica->seed);

@@ -156,6 +156,7 @@ struct replica_restored {
     bool is_paused;        /* by the stored configuration, even that of another cluster */
     struct rows_mark mark; /* of the store */
     struct id128 former_clusters[FORMER_CLUSTERS_MAX]; /* that this one was restored from */
+    uint64_t former_ends[FORMER_CLUSTERS_MAX];         /* the last entry that it has of each */
     struct bytes configuration; /* that the store has; size 0: the cluster's first one */
     struct row *credentials;    /* that the store has */
     size_t credential_count;

@@ -11,7 +11,7 @@
 #include "programs/common/monitor/skeleton.h"
 #include "programs/common/shell/environment.h"
 #include "programs/sql/health.h"
-#include "programs/sql/outbox/table.h"
+#include "programs/sql/outbox/delivered.h"
 #include "programs/sql/steps/keys.h"
 #include "programs/sql/worker.h"
 #include "runtime/variables.h"
@@ -32,7 +32,8 @@ static enum exit_code schema_print(const struct arguments *arguments)
     }
     const enum dialect dialect = is_mariadb ? DIALECT_MARIADB : DIALECT_POSTGRESQL;
     char schema[SCHEMA_BYTES];
-    snprintf(schema, sizeof schema, "%s%s", key_statements[dialect].schema, table_schema(dialect));
+    snprintf(schema, sizeof schema, "%s%s%s", key_statements[dialect].schema, table_schema(dialect),
+             delivered_schema(dialect));
     skeleton_announce(arguments, "sql", schema);
     if (!wants_json(arguments))
         fputs(schema, stdout);

@@ -231,6 +231,18 @@ static void put_cluster(struct buffer *out, const struct replica *replica)
     pack_pair_id(out, "cluster", replica->options.cluster);
     key_format(replica->options.cluster_key.open, text);
     pack_pair_string(out, "clusterKey", bytes_string(text));
+
+    /* By these, an outbox finds the rows that a restore has lost. */
+    const size_t count = replica_ancestors(replica).size / sizeof(struct id128);
+    if (count == 0)
+        return;
+    pack_text(out, "formerClusters");
+    pack_array(out, (uint32_t)count);
+    for (size_t i = 0; i < count; i++) {
+        pack_map(out, 2);
+        pack_pair_id(out, "cluster", replica->former_clusters[i]);
+        pack_pair_unsigned(out, "lastIndex", replica->former_ends[i]);
+    }
 }
 
 static void put_versions(struct buffer *out, const struct replica *replica)

@@ -97,6 +97,7 @@ struct partition {
 struct replica {
     struct replica_options options;
     struct id128 former_clusters[FORMER_CLUSTERS_MAX]; /* whose clients are taken for its own */
+    uint64_t former_ends[FORMER_CLUSTERS_MAX];         /* the last entry that it has of each */
     struct partition partition;
     struct connections connections;
     struct shares shares;        /* by enum pool */

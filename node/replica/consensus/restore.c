@@ -85,6 +85,10 @@ static enum pawl_error read_mark(const struct rows_port *rows, struct arena *are
         rows->get(rows->self, snapshot, TABLE_META, META_FORMER_CLUSTERS, &former);
     if (error == PAWL_OK && former.size <= sizeof restored->former_clusters)
         memcpy(restored->former_clusters, former.data, former.size);
+    if (error == PAWL_OK)
+        error = rows->get(rows->self, snapshot, TABLE_META, META_FORMER_ENDS, &former);
+    for (size_t i = 0; error == PAWL_OK && i < former.size / 8 && i < FORMER_CLUSTERS_MAX; i++)
+        restored->former_ends[i] = be64_get(former.data + i * 8);
     if (error == PAWL_OK || error == PAWL_E_NOT_FOUND)
         error = rows->get(rows->self, snapshot, TABLE_META, configuration_key, &value);
     if (error == PAWL_E_NOT_FOUND)

@@ -89,6 +89,7 @@ static void answered(struct pawl_answer *answer, void *user)
 {
     struct row *row = user;
     const char *duplicate = duplicate_of(&row->request, answer);
+    row->log_index = (int64_t)pawl_answer_index(answer);
     if (duplicate != NULL)
         row_fail(row, ROW_REJECTED, PAWL_E_CONFLICT, duplicate);
     else

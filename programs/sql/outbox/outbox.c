@@ -4,7 +4,7 @@
 
 #include "client/open.h"
 #include "programs/common/shell/session.h"
-#include "programs/sql/outbox/table.h"
+#include "programs/sql/outbox/delivered.h"
 #include "proto/base/failpoint.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
@@ -28,7 +28,8 @@ struct round {
     struct row *rows;
     size_t count;
     uint64_t alive_at_ms;
-    bool is_lost;      /* the transaction has failed */
+    bool is_lost; /* the transaction has failed */
+    bool must_prune;
     uint32_t pause_ms; /* before the next round */
 };
 
@@ -106,11 +107,78 @@ static void rows_report(struct round *round)
         round->pause_ms = finished > 0 && retried < RETRY_MS ? retried : RETRY_MS;
 }
 
+/* ---- restores ---- */
+
+/* After a failure, the rows go on under the last lineage. If they reach a restored cluster, they
+ * only count as lost, and are recognised when they are sent again. */
+static void lineage_update(struct outbox *outbox)
+{
+    struct pawl_answer *answer = NULL;
+    struct lineage lineage;
+    struct bytes status = {NULL, 0};
+    if (outbox->lineage_at_ms != 0 && clock_monotonic_ms() - outbox->lineage_at_ms < COUNT_MS)
+        return;
+
+    if (pawl_status(outbox->blocking, &answer, NULL) == PAWL_OK)
+        status.data = pawl_answer_msgpack(answer, &status.size);
+    if (lineage_read(status, &lineage)) {
+        if (strcmp(lineage.cluster, outbox->lineage.cluster) != 0 ||
+            lineage.former_count != outbox->lineage.former_count)
+            outbox->may_lack_rows = lineage.former_count > 0;
+        outbox->lineage = lineage;
+        outbox->lineage_at_ms = clock_monotonic_ms();
+    }
+    pawl_answer_free(answer);
+}
+
+static bool may_send(const struct outbox *outbox)
+{
+    return outbox->lineage.cluster[0] != '\0' && !outbox->lineage.is_paused;
+}
+
+static bool copies_inspect(struct round *round)
+{
+    struct outbox *outbox = round->outbox;
+    bool exists;
+    if (!delivered_exists(&round->table, &exists))
+        return false;
+
+    if (!exists && outbox->copies != COPIES_WITHOUT_TABLE)
+        log_print("warn",
+                  "%s: there is no table pawl_delivered, so a restore loses the rows after its "
+                  "backup; run the statements that `pawl sql schema` prints",
+                  outbox->pool->name);
+    outbox->copies = exists ? COPIES_KEPT : COPIES_WITHOUT_TABLE;
+    return !exists || !may_send(outbox) || delivered_has_expired(&round->table, &round->must_prune);
+}
+
+/* Holds the lock, and releases it. */
+static bool copies_tend(struct round *round)
+{
+    struct outbox *outbox = round->outbox;
+    uint64_t count = 0;
+    if ((outbox->may_lack_rows &&
+         !delivered_return_lost(&round->table, &outbox->lineage, &count)) ||
+        (round->must_prune && !delivered_prune(&round->table)) ||
+        !table_commit(&round->table, NULL, 0, NULL))
+        return false;
+
+    if (count > 0)
+        log_print("warn", "%s: pawl was restored from a backup; delivering %llu row(s) again",
+                  outbox->pool->name, (unsigned long long)count);
+    outbox->may_lack_rows = false;
+    round->pause_ms = 0;
+    return true;
+}
+
 /* ---- rounds ---- */
 
 static bool window_deliver(struct round *round)
 {
-    if (!table_read(&round->table, &round->rows, &round->count))
+    const bool keeps_copies = round->outbox->copies == COPIES_KEPT;
+    const char *copy =
+        keeps_copies ? delivered_copy_statement(&round->table, &round->outbox->lineage) : NULL;
+    if ((keeps_copies && copy == NULL) || !table_read(&round->table, &round->rows, &round->count))
         return false;
     FAILPOINT("sql.outbox_read");
     round->alive_at_ms = clock_monotonic_ms();
@@ -118,7 +186,7 @@ static bool window_deliver(struct round *round)
     rows_send(round);
     FAILPOINT("sql.outbox_sent");
     const bool has_committed =
-        !round->is_lost && table_commit(&round->table, round->rows, round->count);
+        !round->is_lost && table_commit(&round->table, round->rows, round->count, copy);
     if (has_committed)
         rows_report(round);
     for (size_t i = 0; i < round->count; i++)
@@ -136,7 +204,8 @@ static bool table_serve(struct round *round)
     outbox->metrics[OUTBOX_OLDEST_SECONDS] = oldest_s > 0 ? (uint64_t)oldest_s : 0;
     if (clock_monotonic_ms() - outbox->counted_at_ms >= COUNT_MS) {
         const char *risk;
-        if (!table_count_rejected(&round->table, &rejected) || !table_inspect(&round->table, &risk))
+        if (!table_count_rejected(&round->table, &rejected) ||
+            !table_inspect(&round->table, &risk) || !copies_inspect(round))
             return false;
         if (risk != NULL && risk != outbox->risk)
             log_print("warn", "%s: pawl_outbox %s", outbox->pool->name, risk);
@@ -144,8 +213,11 @@ static bool table_serve(struct round *round)
         outbox->metrics[OUTBOX_REJECTED_ROWS] = (uint64_t)rejected;
         outbox->counted_at_ms = clock_monotonic_ms();
     }
-    if (oldest_s < 0 ||
-        (table_lock(&round->table, &is_locked) && (!is_locked || window_deliver(round))))
+    const bool tends =
+        outbox->copies == COPIES_KEPT && (outbox->may_lack_rows || round->must_prune);
+    if (!may_send(outbox) || (oldest_s < 0 && !tends) ||
+        (table_lock(&round->table, &is_locked) &&
+         (!is_locked || (tends ? copies_tend(round) : window_deliver(round)))))
         return !round->table.has_stuck_row;
     round->table.connection->is_broken = true;
     return false;
@@ -188,6 +260,7 @@ static void *rounds_run(void *self)
     struct outbox *outbox = self;
     struct arena arena = {0};
     while (outbox->stopped_at_ms == 0) {
+        lineage_update(outbox);
         const uint32_t wait_ms = round_run(outbox, &arena);
         arena_reset(&arena);
         (void)pawl_loop_prepare(outbox->loop); /* an idle session has timers too */
@@ -221,8 +294,9 @@ enum pawl_error outbox_open(struct outbox *outbox, struct pawl_options options,
                             struct pawl_diag *diag)
 {
     TRY(pawl_loop_new(&outbox->loop, diag));
-    options.loop = outbox->loop;
     options.timeout_ms = ANSWER_MS;
+    TRY(handle_open_raw(&options, &outbox->blocking, diag));
+    options.loop = outbox->loop;
     TRY(handle_open_raw(&options, &outbox->delivery.pawl, diag));
     outbox->has_thread = pthread_create(&outbox->thread, NULL, rounds_run, outbox) == 0;
     return outbox->has_thread ? PAWL_OK
@@ -238,6 +312,7 @@ void outbox_close(struct outbox *outbox)
 {
     if (outbox->has_thread)
         pthread_join(outbox->thread, NULL);
+    pawl_close(outbox->blocking);
     pawl_close(outbox->delivery.pawl);
     pawl_loop_free(outbox->loop);
 }

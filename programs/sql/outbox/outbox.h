@@ -4,12 +4,14 @@
  * 2. The row's UUID is the request ID, so a row that is sent again takes effect once.
  * 3. A lock in the database lets one process do a round at a time. A process that has lost the lock
  *    unnoticed only repeats requests, in their order.
+ * 4. Nothing is sent to a paused cluster, or before the rows that a restore has lost are back.
  */
 #ifndef PAWL_SQL_OUTBOX_H
 #define PAWL_SQL_OUTBOX_H
 
 #include "programs/sql/database/pool.h"
 #include "programs/sql/outbox/delivery.h"
+#include "programs/sql/outbox/lineage.h"
 
 enum outbox_metric {
     OUTBOX_UP,
@@ -30,8 +32,12 @@ struct outbox {
     bool has_thread;
     _Atomic uint64_t stopped_at_ms; /* 0 while it runs */
     _Atomic uint64_t metrics[OUTBOX_METRIC_COUNT];
-    const char *risk; /* of the table, as last logged */
-    uint64_t counted_at_ms;
+    const char *risk;      /* of the table, as last logged */
+    struct pawl *blocking; /* a handle that is not on the loop */
+    struct lineage lineage;
+    bool may_lack_rows; /* the lineage has changed, and the lost rows are not back yet */
+    enum { COPIES_UNKNOWN, COPIES_KEPT, COPIES_WITHOUT_TABLE } copies;
+    uint64_t counted_at_ms, lineage_at_ms;
     uint64_t table_warned_at_ms, retry_warned_at_ms;
 };
 

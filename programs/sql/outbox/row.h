@@ -24,6 +24,7 @@ struct row {
     struct bytes payload; /* JSON; `data` is NULL if it is too large to be read */
 
     enum row_state state;
+    int64_t log_index;           /* of a delivered row: the cluster's log has its effect */
     char error[ROW_ERROR_BYTES]; /* empty if it is held or waits only because of another row */
     struct request request;
 

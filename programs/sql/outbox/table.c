@@ -181,6 +181,19 @@ static bool number_query(struct table *table, const char *sql, bool begins, int6
     return has_succeeded;
 }
 
+bool table_number(struct table *table, const char *sql, int64_t *number_out)
+{
+    return number_query(table, sql, false, number_out);
+}
+
+bool table_execute(struct table *table, const char *sql, uint64_t *row_count_out)
+{
+    struct statement statement = {.sql = sql};
+    const bool has_succeeded = query_run(table, &statement, false, &(struct value_cursor){0});
+    *row_count_out = statement.row_count;
+    return has_succeeded;
+}
+
 bool table_age(struct table *table, int64_t *oldest_s_out)
 {
     return number_query(table, sql_of(table)->age, false, oldest_s_out);
@@ -292,17 +305,24 @@ static bool absence_check(struct table *table, struct row *row)
     return true;
 }
 
-bool table_commit(struct table *table, struct row *rows, size_t count)
+bool table_commit(struct table *table, struct row *rows, size_t count, const char *copy)
 {
     const struct table_statements *sql = sql_of(table);
-    struct statement *list[WINDOW_ROWS + 2];
-    struct row *subjects[WINDOW_ROWS];
+    struct statement *list[2 * WINDOW_ROWS + 2];
+    struct row *subjects[2 * WINDOW_ROWS]; /* NULL for a copy */
     struct statement unlock[] = {{.sql = sql->unlock[0]}, {.sql = sql->unlock[1]}};
     struct batch batch = {.statements = list, .commits = true};
     for (struct row *row = rows; row < rows + count; row++) {
         const bool is_rejected = row->state == ROW_REJECTED;
         if (!is_rejected && row->state != ROW_DELIVERED)
             continue;
+        if (!is_rejected && copy != NULL) {
+            const int64_t numbers[] = {row->log_index, row->seq};
+            subjects[batch.count] = NULL;
+            if ((list[batch.count++] = statement_new(table, copy, NULL, numbers, 2)) == NULL)
+                return false;
+        }
+
         subjects[batch.count] = row;
         list[batch.count] = statement_new(table, is_rejected ? sql->mark : sql->remove,
                                           is_rejected ? row->error : NULL, &row->seq, 1);
@@ -314,6 +334,7 @@ bool table_commit(struct table *table, struct row *rows, size_t count)
         list[batch.count++] = &unlock[i];
     bool has_succeeded = connection_run(table->connection, &batch, &table->failure);
     for (size_t i = 0; has_succeeded && i < changed; i++)
-        has_succeeded = list[i]->row_count > 0 || absence_check(table, subjects[i]);
+        has_succeeded =
+            subjects[i] == NULL || list[i]->row_count > 0 || absence_check(table, subjects[i]);
     return has_succeeded;
 }

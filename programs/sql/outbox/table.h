@@ -18,6 +18,10 @@ struct table {
 
 const char *table_schema(enum dialect dialect);
 
+/* Gives the column `n` of the first row, or -1 if there is no row. */
+bool table_number(struct table *table, const char *sql, int64_t *number_out);
+bool table_execute(struct table *table, const char *sql, uint64_t *row_count_out);
+
 /* Gives -1 as the age if no row is pending. */
 bool table_age(struct table *table, int64_t *oldest_s_out);
 bool table_count_rejected(struct table *table, int64_t *count_out);
@@ -32,7 +36,8 @@ bool table_read(struct table *table, struct row **rows_out, size_t *count_out);
 /* Keeps the server from ending the transaction as idle. */
 bool table_keep_alive(struct table *table);
 /* Deletes the delivered rows, marks the rejected ones, and releases the lock. A row that the
- * server leaves pending becomes ROW_HELD, and sets `has_stuck_row` and `failure`. */
-bool table_commit(struct table *table, struct row *rows, size_t count);
+ * server leaves pending becomes ROW_HELD, and sets `has_stuck_row` and `failure`. `copy` is NULL,
+ * or a statement of delivered.h that runs before each deletion. */
+bool table_commit(struct table *table, struct row *rows, size_t count, const char *copy);
 
 #endif

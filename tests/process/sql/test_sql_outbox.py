@@ -324,6 +324,52 @@ def case_each_row_takes_effect_once(test, dialect):
         check(shop)
 
 
+@pytest.mark.parametrize('dialect', DIALECTS)
+def case_a_restore_returns_the_rows_after_its_backup(test, dialect):
+    shop = Shop(test, dialect)
+    shop.server.create_schema()
+
+    def deliver(*rows):
+        shop.insert(*rows)
+        shop.settle()
+
+    def restore(backup, folder):
+        """Returns the number of rows that are delivered again."""
+        count = shop.server.query('select count(*) from pawl_delivered')[0][0]
+        shop.node.kill()
+        shop.node.data = test.path(folder)
+        test.pawl_ok('backup', 'restore', test.path(backup), '--resume', *shop.node.words()[1:])
+        shop.node.start()
+        cluster = wait_until('the new cluster', lambda: shop.node.status().get('cluster'))
+        wait_until('the rows to return', lambda: shop.server.query(
+            'select 1 from pawl_delivered where returned_for = %s', cluster))
+        shop.settle()
+        assert shop.errors() == []
+        return shop.server.query('select count(*) from pawl_delivered')[0][0] - count
+
+    deliver(('once', {'id': 'early'}))
+    test.pawl_ok('backup', 'create', test.path('first'))
+    deliver(('once', {'id': 'between'}))
+    test.pawl_ok('backup', 'create', test.path('second'))
+    deliver(('open', {'id': 'late'}), *items('late', 3))
+
+    assert restore('first', 'a') == 6
+    assert shop.output('late') == {'items': [0, 1, 2]} and shop.runs('once') == 2
+
+    # The newer backup has one of those rows, but none that went to the abandoned cluster.
+    deliver(('once', {'id': 'abandoned'}))
+    assert restore('second', 'b') == 5 + 5 + 1
+    assert shop.output('late') == {'items': [0, 1, 2]} and shop.runs('once') == 3
+
+    for days, expected in ((6, 1), (8, 0)):
+        shop.server.query(f"update pawl_delivered set delivered_at = created_at - interval "
+                          f"'{days}' day where topic = 'once'" + ' and number > 1' * expected)
+        shop.server.query("update pawl_delivered set delivered_at = created_at - interval '8' day "
+                          "where topic <> 'once'")
+        wait_until('the expiry', lambda expected=expected: shop.server.query(
+            'select count(distinct topic) from pawl_delivered') == [(expected,)])
+
+
 @pytest.mark.quick
 def case_an_invalid_rule_is_rejected_with_its_position(test):
     for outbox, why in (([], 'at least one rule'), ({'topic': 'a'}, 'must be a list'),
