@@ -299,7 +299,7 @@ struct pawl_retention {
     const char *definition; /* NULL: all definitions without a rule of their own */
     uint64_t keep_s;        /* at least 10; 0: forever */
     bool is_removed;        /* remove the rule */
-    uint64_t keep_failed_s; /* a longer period for failed runs; 0: none; UINT64_MAX: forever */
+    uint64_t keep_failed_s; /* a longer period for failed runs; 0: unchanged; UINT64_MAX: forever */
 };
 
 /* The first function sets or removes a rule, and both return the rules: of the handle's

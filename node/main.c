@@ -165,7 +165,7 @@ struct command_line {
     struct offline_options offline;
     offline_command *command; /* NULL: run a node */
     const char *config;       /* a file; NULL: none */
-    bool is_check;
+    bool is_check, resumes;
 };
 
 enum { FIRST_SETTING = 1000 };
@@ -207,10 +207,10 @@ static int take_option(struct command_line *line, int option, bool *is_done_out)
         line->offline.is_once = true;
         return EXIT_SUCCESS;
     case 'U':
-        line->offline.is_paused = true;
+        line->resumes = true;
         return EXIT_SUCCESS;
     case 'D':
-        line->offline.is_copy = line->offline.is_paused = line->offline.has_new_key = true;
+        line->offline.is_copy = line->offline.has_new_key = true;
         return EXIT_SUCCESS;
     case 'Y':
         line->offline.is_confirmed = true;
@@ -250,7 +250,7 @@ static int take_options(struct command_line *line, int argc, char **argv, bool *
                                            {"import", required_argument, NULL, 'M'},
                                            {"new-key", no_argument, NULL, 'N'},
                                            {"once", no_argument, NULL, 'O'},
-                                           {"paused", no_argument, NULL, 'U'},
+                                           {"resume", no_argument, NULL, 'U'},
                                            {"copy", no_argument, NULL, 'D'},
                                            {"yes", no_argument, NULL, 'Y'},
                                            {"rehearsal", required_argument, NULL, 'H'},
@@ -280,9 +280,10 @@ static const char *problem_of(const struct command_line *line)
     if (daemon->data_path[0] == '\0' && !is_of_file)
         return "missing data directory; pass --data DIR, or set data: DIR in the configuration "
                "file";
-    if (line->offline.is_paused && line->command != offline_restore &&
-        line->command != rescue_recover)
-        return "only a restore or a recovery can pause a cluster";
+    if (line->resumes && line->command != offline_restore && line->command != rescue_recover)
+        return "only a restore or a recovery takes --resume; a node needs pawl cluster resume";
+    if (line->resumes && line->offline.is_copy)
+        return "a copy always starts paused; omit --resume";
     return NULL;
 }
 
@@ -330,6 +331,7 @@ static int run(struct command_line *line, int argc, char **argv)
     if (line->settings.options.is_debug)
         say_level_set(SAY_DEBUG);
     line->offline.daemon = &line->settings.options;
+    line->offline.is_paused = !line->resumes;
     return line->command != NULL ? run_offline(line->command, &line->offline)
                                  : run_node(&line->settings.options, argv);
 }

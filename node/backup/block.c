@@ -9,6 +9,8 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
+#include "proto/text/backup_annex.h"
+
 enum {
     MAGIC = 0x42776170, /* "pawB" */
     CHECKED_BYTES = 16,
@@ -120,16 +122,19 @@ enum pawl_error block_read(struct block_reader *reader, enum block_kind *kind_ou
     return PAWL_OK;
 }
 
-enum pawl_error block_reader_end(const struct block_reader *reader, struct pawl_diag *diag)
+enum pawl_error block_reader_end(const struct block_reader *reader, bool *has_annex_out,
+                                 struct pawl_diag *diag)
 {
-    uint8_t more;
+    uint8_t more[ANNEX_MAGIC_BYTES];
     size_t found;
-    TRY(read_bytes(reader, &more, sizeof more, &found, diag));
-    return found == 0 ? PAWL_OK
-                      : diag_fail(diag, PAWL_E_CORRUPT,
-                                  "the backup is complete and ends at byte %llu, but the file has "
-                                  "trailing data; truncate the file to that size",
-                                  (unsigned long long)reader->offset);
+    TRY(read_bytes(reader, more, sizeof more, &found, diag));
+    *has_annex_out = bytes_equal(bytes_of(more, found), BYTES_LITERAL(ANNEX_MAGIC));
+    if (found == 0 || *has_annex_out)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_CORRUPT,
+                     "the backup is complete and ends at byte %llu, but the file has trailing "
+                     "data; truncate the file to that size",
+                     (unsigned long long)reader->offset);
 }
 
 void block_reader_done(struct block_reader *reader)

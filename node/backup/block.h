@@ -40,8 +40,9 @@ struct block_reader {
  * PAWL_E_CORRUPT: the file is damaged, or is none; PAWL_E_IO, PAWL_E_NO_MEMORY. Blocks. */
 MUST_USE enum pawl_error block_read(struct block_reader *reader, enum block_kind *kind_out,
                                     struct bytes *content_out, struct pawl_diag *diag);
-/* The last block was read, so the file ends here. PAWL_E_CORRUPT: it goes on; PAWL_E_IO. */
-MUST_USE enum pawl_error block_reader_end(const struct block_reader *reader,
+/* The last block was read, so the file ends here, or has the magic of an annex, behind which the
+ * reader stops. PAWL_E_CORRUPT: it goes on otherwise; PAWL_E_IO. */
+MUST_USE enum pawl_error block_reader_end(const struct block_reader *reader, bool *has_annex_out,
                                           struct pawl_diag *diag);
 void block_reader_done(struct block_reader *reader);
 

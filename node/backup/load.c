@@ -5,6 +5,7 @@
 #include "node/store/rows_sum.h"
 #include "proto/base/array.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/text/file_id.h"
 
 struct load {
     const struct rows_port *rows; /* NULL: none */
@@ -168,6 +169,10 @@ static enum pawl_error take(struct load *load, const struct block_reader *reader
     if (!may_follow(load->last, kind))
         return misplaced(diag);
     load->last = kind;
+    struct bytes rest = content, path;
+    if (!load->content.refers_to_files)
+        load->content.refers_to_files = file_path_search(&rest, &path);
+
     switch (kind) {
     case BLOCK_HEAD:
         return take_head(load, content, diag);
@@ -197,7 +202,7 @@ static enum pawl_error read_all(struct load *load, struct block_reader *reader,
         TRY(take(load, reader, kind, content, diag));
     }
     load->content.file_bytes = reader->offset;
-    return block_reader_end(reader, diag);
+    return block_reader_end(reader, &load->content.has_annex, diag);
 }
 
 /* What the store has now is what the cluster had at the mark. */

@@ -9,7 +9,8 @@ struct backup_content {
     struct backup_mark mark;
     struct backup_end end;
     struct rows_sum sums[TABLE_COUNT]; /* as of the mark */
-    uint64_t file_bytes;
+    uint64_t file_bytes;               /* up to the end of the last block */
+    bool refers_to_files, has_annex;
 };
 
 /* Put what the file holds into an empty store, which then is as of content_out->mark and has been

@@ -61,8 +61,8 @@ enum pawl_error backup_rows_visit(const char *file, backup_row_visitor visit, vo
 {
     struct pawl_diag why = {0};
     uint64_t size;
-    struct scan scan = {
-        .reader.fd = file_open_regular(file, &size, &why), .visit = visit, .user = user};
+    const int fd = strcmp(file, "-") == 0 ? STDIN_FILENO : file_open_regular(file, &size, &why);
+    struct scan scan = {.reader.fd = fd, .visit = visit, .user = user};
     if (scan.reader.fd < 0)
         return diag_fail(diag, PAWL_E_IO, "cannot open %s: %s", file, why.text);
 

@@ -11,9 +11,6 @@
 #include "proto/value/value.h"
 #include "workflow/row_owner.h"
 
-/* In MessagePack: the key of a reference, and the head of a string whose size is the next byte. */
-#define REFERENCE_START "\xa5" FILE_MEMBER "\xd9"
-
 enum { REFERENCE_BYTES_MAX = 1024 }; /* with the longest name and type */
 
 /* Both kinds of node start with the key of their tree. */
@@ -106,14 +103,10 @@ static enum pawl_error mention_add(struct mentions *mentions, const struct row_w
 /* Rows embed values unchanged, so this needs none of their formats. */
 static enum pawl_error row_search(void *mentions, const struct row_write *row)
 {
-    const struct bytes start = BYTES_LITERAL(REFERENCE_START);
-    const uint8_t *at = row->value.data, *end = at + row->value.size;
-    while ((at = memmem(at, (size_t)(end - at), start.data, start.size)) != NULL) {
-        struct bytes space, id;
-        at += start.size;
-        if (at < end && *at < end - at && file_path_split(bytes_of(at + 1, *at), &space, &id))
-            TRY(mention_add(mentions, row, bytes_of(at + 1, *at), id));
-    }
+    struct bytes path, space, id;
+    for (struct bytes rest = row->value; file_path_search(&rest, &path);)
+        if (file_path_split(path, &space, &id))
+            TRY(mention_add(mentions, row, path, id));
     return PAWL_OK;
 }
 
@@ -153,15 +146,14 @@ static void details_pack(const void *node, VISIT visit, int depth)
         return;
 
     const struct mention *mention = *(const struct mention *const *)node;
-    const bool has_run = mention->run != NULL && mention->run->workflow_id.size > 0;
     const struct counted map = counted_map(walk_output);
     pack_pair_string(walk_output, "sha256", mention->sha256);
-    if (has_run) {
+    if (mention->run != NULL) {
         struct id128 run;
         memcpy(&run, mention->run->id.data, sizeof run);
         pack_pair_id(walk_output, "run", run);
-        pack_pair_string(walk_output, "namespace", mention->run->namespace_name);
-        pack_pair_string(walk_output, "workflowId", mention->run->workflow_id);
+        pack_optional_string(walk_output, "namespace", mention->run->namespace_name);
+        pack_optional_string(walk_output, "workflowId", mention->run->workflow_id);
     }
     counted_close(map);
 }
@@ -185,7 +177,7 @@ enum pawl_error offline_mentions(const struct offline_options *options, struct b
 {
     struct mentions mentions = {0};
     enum pawl_error error = backup_rows_visit(options->file, row_search, &mentions, diag);
-    if (error == PAWL_OK && mentions.runs != NULL)
+    if (error == PAWL_OK && mentions.runs != NULL && strcmp(options->file, "-") != 0)
         error = backup_rows_visit(options->file, run_name, &mentions, diag);
     if (error == PAWL_OK)
         answer_pack(&mentions, answer_out);

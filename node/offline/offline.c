@@ -18,7 +18,7 @@
 #include "proto/messages/issued.h"
 #include "proto/messages/key_text.h"
 #include "proto/text/files_credential.h"
-#include "proto/value/value.h"
+#include "proto/value/counted.h"
 
 enum { PATH_BYTES = 4096, RECEIPT_BYTES = 512 };
 
@@ -125,11 +125,12 @@ static enum pawl_error file_use_find(const struct rows_port *rows, struct arena 
     return error;
 }
 
-/* `uses_files` is known only if the rows were loaded. The caller appends `more` pairs. */
+/* `uses_files` needs the rows to be loaded. The caller appends `more` pairs. */
 static void put_content(struct buffer *out, const struct backup_content *content, bool uses_files,
                         uint32_t more)
 {
-    pack_map(out, 8 + more + uses_files);
+    uses_files |= content->refers_to_files;
+    pack_map(out, 8 + more + uses_files + content->has_annex);
     pack_pair_id(out, "cluster", content->head.cluster);
     pack_text(out, "clusterVersion");
     if (content->mark.version != 0)
@@ -141,10 +142,8 @@ static void put_content(struct buffer *out, const struct backup_content *content
     pack_pair_unsigned(out, "runs", content->sums[TABLE_INSTANCE].count);
     pack_pair_unsigned(out, "rows", rows_in(content));
     pack_pair_unsigned(out, "bytes", content->file_bytes);
-    if (uses_files) {
-        pack_text(out, "usesFiles");
-        pack_bool(out, true);
-    }
+    pack_optional_flag(out, "usesFiles", uses_files);
+    pack_optional_flag(out, "hasAnnex", content->has_annex);
     put_members(out, content);
 }
 
@@ -344,18 +343,16 @@ static void put_next(struct buffer *out, const struct restoring *restoring)
     pack_pair_string(out, "next", bytes_string(text));
 }
 
-/* Appends two pairs. */
-static void put_pause(struct buffer *out, const struct restoring *restoring)
+void offline_put_pause(struct buffer *out, bool is_paused)
 {
-    const bool is_paused = restoring->options->is_paused || restoring->was_paused;
     pack_text(out, "paused");
     pack_bool(out, is_paused);
 
     pack_text(out, "note");
-    pack_text(out, is_paused ? "no step runs and no timer fires until you run pawl cluster resume"
+    pack_text(out, is_paused ? "no step runs and no timer fires yet; pawl cluster resume shows "
+                               "what can repeat, and ends the pause with --yes"
                              : "workflows continue when the node starts, and repeat what they did "
-                               "after the backup. To look first, restore again with --paused, into "
-                               "an empty data directory");
+                               "after this data was written");
 }
 
 /* `cluster` and `members` describe the backup. A repeated restore does not know whether the node
@@ -365,7 +362,7 @@ static void put_restored(struct buffer *out, const struct restoring *restoring, 
     put_content(out, &restoring->content, restoring->uses_files, is_repeated ? 3 : 5);
     pack_pair_id(out, "newClusterId", restoring->new_cluster);
     if (!is_repeated)
-        put_pause(out, restoring);
+        offline_put_pause(out, restoring->options->is_paused || restoring->was_paused);
     put_next(out, restoring);
 
     if (is_repeated)

@@ -45,6 +45,8 @@ MUST_USE enum pawl_error offline_restore(const struct offline_options *options,
 /* Returns PAWL_E_EXISTS if the directory has a node's data. */
 MUST_USE enum pawl_error offline_check_empty(const struct data_dir *dir, const char *path,
                                              struct pawl_diag *diag);
+/* Appends the pairs "paused" and "note" about a new cluster. */
+void offline_put_pause(struct buffer *out, bool is_paused);
 /* Appends the pair "warning" to the answer of a command that returns to older data. */
 void offline_put_credential_warning(struct buffer *out);
 

@@ -322,17 +322,19 @@ static enum pawl_error make_beside(struct at_rest *node, bool is_paused, struct 
 }
 
 /* `clock_us` is the time of the data, or 0 if an earlier call has done the work. */
-static enum pawl_error tell_done(const struct data_dir *dir, uint64_t clock_us, struct buffer *out,
-                                 struct pawl_diag *diag)
+static enum pawl_error tell_done(const struct data_dir *dir, uint64_t clock_us, bool is_paused,
+                                 struct buffer *out, struct pawl_diag *diag)
 {
     struct arena arena = {0};
     struct identity identity;
     const enum pawl_error error = identity_read(dir, &arena, &identity, diag);
     if (error == PAWL_OK) {
-        pack_map(out, 4u + (clock_us != 0));
+        pack_map(out, clock_us != 0 ? 7 : 4);
         pack_pair_id(out, "cluster", identity.cluster);
-        if (clock_us != 0)
+        if (clock_us != 0) {
             offline_put_time(out, "asOf", clock_us);
+            offline_put_pause(out, is_paused);
+        }
         pack_pair_string(out, "name", identity.members[0].name);
         pack_pair_string(out, "next",
                          bytes_string("start pawl serve or pawld as before. With pawld, run pawl "
@@ -403,18 +405,21 @@ static enum pawl_error recover(const struct offline_options *options, const stru
     struct buffer report = {0};
     bool must_move = options->rehearsal == NULL && takeover_has_begun(dir);
     uint64_t clock_us = 0;
+    bool is_paused = options->is_paused;
     if (!must_move) {
         enum pawl_error error = look_apart(examine, &examined, &report, diag);
         buffer_done(&report);
         if (error == PAWL_OK)
             error = make(&node, options, &must_move, answer_out, diag);
         clock_us = must_move ? node.rows.mark.clock_us : 0;
+        is_paused |= node.restored.is_paused;
         at_rest_close(&node);
         TRY(error);
     }
     if (must_move)
         TRY(takeover_run(dir, diag));
-    return options->rehearsal != NULL ? PAWL_OK : tell_done(dir, clock_us, answer_out, diag);
+    return options->rehearsal != NULL ? PAWL_OK
+                                      : tell_done(dir, clock_us, is_paused, answer_out, diag);
 }
 
 enum pawl_error rescue_recover(const struct offline_options *options, struct buffer *answer_out,

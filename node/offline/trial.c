@@ -7,7 +7,7 @@
 #include "node/offline/rescue.h"
 #include "node/offline/soundness.h"
 #include "node/storage/system.h"
-#include "proto/value/value.h"
+#include "proto/value/counted.h"
 
 enum {
     PATH_BYTES = 4096,
@@ -117,19 +117,16 @@ struct trial {
     struct bytes restored; /* the answer of the restore */
 };
 
-/* The caller needs `entry` and `usesFiles` to check the backup's stored files. */
 static void answer_put(struct buffer *out, const struct trial *trial, uint64_t decided_count)
 {
-    const bool uses_files = value_map_is_true(trial->restored, BYTES_LITERAL("usesFiles"));
-    pack_map(out, 2u + uses_files);
+    /* The caller needs these to check the backup's stored files. */
+    static const char *const passed[] = {"entry", "bytes", "usesFiles", "hasAnnex"};
+    const struct counted answer = counted_map(out);
     pack_pair_unsigned(out, "decidedWhileItRan", decided_count);
-
-    pack_text(out, "entry");
-    pack_value(out, value_map_part(trial->restored, BYTES_LITERAL("entry")));
-    if (uses_files) {
-        pack_text(out, "usesFiles");
-        pack_bool(out, true);
-    }
+    for (size_t i = 0; i < sizeof passed / sizeof *passed; i++)
+        pack_optional_value(out, passed[i],
+                            value_map_part(trial->restored, bytes_string(passed[i])));
+    counted_close(answer);
 }
 
 static enum pawl_error run_node(void *user, struct looking *looking)

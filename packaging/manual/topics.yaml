@@ -372,9 +372,11 @@ reference/unsettled-runs.html:
   harmless-steps: False alarms after a cancel or a race; mark a worker's step as read-only or free
     of side effects
 
-reference/retention.html:
-  erasing-one-persons-data: GDPR and the right to be forgotten; remove a customer's personal
+operating/personal-data.html:
+  erase-one-persons-data: GDPR and the right to be forgotten; remove a customer's personal
     information; delete all data about one user
+
+reference/retention.html:
   deleting-a-namespace: Remove or offboard a tenant; drop a namespace
 
 guides/schedules.html:

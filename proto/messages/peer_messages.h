@@ -25,6 +25,8 @@ enum {
     LEVEL_GUARDED_WRITES = 17, /* a write that states nothing stops before it is repeated */
     LEVEL_DELAYED_STARTS = 17, /* a start can name its time */
     LEVEL_OVERDUE_RUNS = 17,   /* a repair after the workflow's deadline needs a renewal */
+    LEVEL_WHOLE_BACKUPS = 17,  /* a backup can end with an annex of stored files */
+    LEVEL_WHOLE_ERASURES = 17, /* a batch deletes no unsettled run, and leaves no orphan */
     RELEASE_LEVEL = 17,
     LEVEL_NO_NEW_RULES_1 = 17,  /* the first turn of a function must choose rules 2 */
     LEVEL_SAFE_BY_DEFAULT = 17, /* a version is stored with its `defaults` as they are written */

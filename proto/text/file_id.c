@@ -137,6 +137,25 @@ bool file_path_next(struct bytes *rest, struct bytes *path_out)
     return false;
 }
 
+bool file_path_search(struct bytes *rest, struct bytes *path_out)
+{
+    /* In MessagePack: the key of a reference, and the head of a string whose size follows. */
+    const struct bytes start = BYTES_LITERAL("\xa5" FILE_MEMBER "\xd9");
+    const uint8_t *at;
+    while (rest->size > 0 &&
+           (at = memmem(rest->data, rest->size, start.data, start.size)) != NULL) {
+        struct bytes space, id;
+        at += start.size;
+        *rest = bytes_of(at, rest->size - (size_t)(at - rest->data));
+        if (rest->size > 0 && *at < rest->size &&
+            file_path_split(bytes_of(at + 1, *at), &space, &id)) {
+            *path_out = bytes_of(at + 1, *at);
+            return true;
+        }
+    }
+    return false;
+}
+
 bool file_path_is_in(struct bytes value, struct bytes path)
 {
     for (struct bytes found; file_path_next(&value, &found);)

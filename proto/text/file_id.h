@@ -41,6 +41,8 @@ bool file_path_split(struct bytes path, struct bytes *space_out, struct bytes *i
 /* Finds the next reference at any depth of a value, and returns its NAMESPACE/ID. `rest` starts as
  * the whole value. */
 bool file_path_next(struct bytes *rest, struct bytes *path_out);
+/* The same in any stretch of bytes that embeds encoded values, such as a row. */
+bool file_path_search(struct bytes *rest, struct bytes *path_out);
 /* Returns whether the value has a reference to NAMESPACE/ID. A string that spells it is none. */
 bool file_path_is_in(struct bytes value, struct bytes path);
 

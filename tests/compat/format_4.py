@@ -52,7 +52,7 @@ def restore(test, cluster, backup):
     ports = (int(address.split(':')[1]) for address in (old.peer, old.client))
     node = Node(test, 'restored', test.path('restored'), *ports)
     test.pawl_ok('backup', 'verify', backup)
-    ask(test, f'backup restore {backup} --data {node.data} --peer {node.peer} '
+    ask(test, f'backup restore --resume {backup} --data {node.data} --peer {node.peer} '
          f'--client {node.client} --name {node.name}')
     cluster.enter(node.start())
 

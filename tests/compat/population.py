@@ -74,7 +74,7 @@ def restore(test, backup, old):
     ports = (int(address.split(':')[1]) for address in (old.peer, old.client))
     node = Node(test, 'restored', test.path('restored'), *ports)
     addresses = f'--name {node.name} --peer {node.peer} --client {node.client}'
-    ask(test, f'backup restore {backup} --data {node.data} {addresses}')
+    ask(test, f'backup restore --resume {backup} --data {node.data} {addresses}')
     return node
 
 

@@ -10,7 +10,8 @@ from releases import LAST
 # The changelog has the upgrade step of each, and that of --names legacy.
 REMOVED = {'node compact', 'worker drain --over', 'auth create --kind person',
            'def deploy --pedantic', 'def lint --pedantic', 'def ls --unsafe',
-           'wf ls --status failed', 'wf count --status failed', 'wf keys --status failed'}
+           'wf ls --status failed', 'wf count --status failed', 'wf keys --status failed',
+           'backup restore --paused', 'offline recover --paused'}
 
 
 def _rejected_today(test, today, release):

@@ -237,6 +237,11 @@ def check_workflows(test, release):
     test.note(f'{release.started} workflows ran through the gateways and the connectors')
 
 
+def resume(release):
+    release.node_pawl('pawl-0', 'cluster', 'resume', '--yes')
+    release.shell(f"{UPGRADE.replace('--wait ', '')} --set backup.paused=false")
+
+
 def back_up_and_restore(test, release):
     claim = release.api.call('GET', f'{SCOPE}/persistentvolumeclaims/backups')
     folder = release.kubelet.disk(claim['spec']['volumeName'])
@@ -249,6 +254,7 @@ def back_up_and_restore(test, release):
 
     test.pawl_ok('wf', 'start', 'call', '--id', 'after-the-backup', namespace='web')
     release.shell(f'BACKUP={backup}\n{commands("Restore")}')
+    resume(release)
     release.wait_ready()
     release.node_pawl('pawl-0', 'cluster', 'voters', '3')
     wait_until('three voters', lambda: release.node_pawl(
@@ -381,10 +387,11 @@ def case_a_lost_cluster_is_restored_from_s3_and_grows_to_five_nodes(test):
         run_backup_job(release, 'empty')
         test.check('a backup of the empty cluster keeps the good one', s3.names()[:-1] == [backup])
 
-        first, _, second = commands('Restore').rpartition('&&')
+        first, second = re.split(r'&&\s+(?=helm .* backup\.restore= )', commands('Restore'))
         release.shell(f'''BACKUP={backup}
             kubectl -n pawl create secret generic pawl-age --from-file=identity="$KEY_FILE"
             {first}''')
+        resume(release)
         test.pawl_ok('wf', 'start', 'call', '--wait', namespace='web')
         release.shell('kubectl -n pawl delete pod pawl-0')
         wait_until('the repeated restore', lambda: 'already restored' in pathlib.Path(

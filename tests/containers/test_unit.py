@@ -155,6 +155,8 @@ def check_restore(lab: Lab) -> None:
         machine.run('systemctl disable --now pawl; rm -r /var/lib/pawl')
     lab.first.run(f'find {STORE} -mindepth 1 -delete')
     lab.follow('operating/recovery.md', 'Restore')
+    wait_until('the end of the pause', lambda: lab.first.run('pawl cluster resume --yes'),
+               every_s=1)
     lab.wait_healthy(1)
 
 

@@ -518,8 +518,8 @@ def delete_unsettled_runs(api):
         silent.leave()
 
     assert api.deleteWorkflow(workflowId='alone', children=True)['unsettledChildCount'] == 1
-    batch = api.startBatch({'operation': 'delete', 'query': '@workflowId = in-a-batch',
-                            'children': True})
+    batch = api.startBatch({'operation': 'delete', 'children': True, 'onlyThese': True,
+                            'query': '@workflowId = in-a-batch and @unsettled = true'})
     assert wait_until('the batch', lambda: api.getBatch(batchId=batch['batchId'])
                       .get('unsettledCount')) == 2, 'the parent and its child'
 
@@ -792,7 +792,7 @@ def operate_the_cluster(test, api, cluster):
 def restore_paused(test, api, node):
     node.kill()
     shutil.rmtree(node.data)
-    test.pawl_ok('backup', 'restore', test.path('backup.pawl'), '--paused', *node.words()[1:])
+    test.pawl_ok('backup', 'restore', test.path('backup.pawl'), *node.words()[1:])
     node.start()
 
     assert wait_until('the node', lambda: api.request('getNode', node=node.name).json.get('paused'))

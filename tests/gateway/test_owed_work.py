@@ -60,7 +60,7 @@ def check_rules(test: Any, gateway: Any) -> None:
         rule = {'keepMs': 10_000, 'keepFailedMs': milliseconds}
         gateway.put(f'{base(test)}/retention', rule)
         assert f'10s {period}' in ' '.join(test.pawl_ok('retention', 'ls').out.split())
-        assert 'FAILED' not in test.pawl_ok('retention', 'set', '1d').out
+        assert f'1d {period}' in ' '.join(test.pawl_ok('retention', 'set', '1d').out.split())
         test.pawl_ok('retention', 'set', '10s', '--failed', period)
         rules = gateway.get(f'{base(test)}/retention').json['rules']
         assert rules == [{'definition': None, **rule}]

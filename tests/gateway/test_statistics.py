@@ -290,7 +290,7 @@ def test_a_gap_is_shown_and_a_restore_rebuilds(test):
     node = cluster.nodes[0]
     node.kill()
     node.data += '-restored'
-    test.pawl_ok('backup', 'restore', test.path('backup'), *node.words()[1:])
+    test.pawl_ok('backup', 'restore', '--resume', test.path('backup'), *node.words()[1:])
     node.start()
     report = current(api, 'quick')
     assert report['runs']['started'] == 1 and report['freshness']['rebuiltAt']

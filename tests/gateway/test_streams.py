@@ -83,7 +83,7 @@ def test_resuming_after_a_restore(test):
     old.kill()
     node = Node(test, 'new', test.path('new'),
                 *(int(address.split(':')[1]) for address in (old.peer, old.client)))
-    test.pawl_ok('backup', 'restore', backup, *node.words()[1:])
+    test.pawl_ok('backup', 'restore', '--resume', backup, *node.words()[1:])
     node.start()
     wait_until('a leader', lambda: node.status()['role'] == 'leader')
     gateway.start()

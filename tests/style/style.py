@@ -39,7 +39,7 @@ BASICS = {
     r"\b(fread|fscanf)\(|\bopen\([^;]*?O_RDONLY(?![^;]*O_DIRECTORY)": ("runtime/file.h", """
         runtime/file.c node/host/usage.c runtime/zones.c node/offline/offline.c node/settings.c
         node/store/lmdb/lmdb_file.c programs/cli/context.c programs/common/shell/text_file.c
-        programs/connect/call/secrets.c programs/connect/fetch.c"""),
+        programs/connect/call/secrets.c programs/connect/fetch.c programs/cli/files/unpacking.c"""),
     r"(?<![\w.>\"])(bind|listen|connect|getaddrinfo)\(": ("runtime/tcp.h", """
         runtime/tcp.c node/host/address.c runtime/notify.c node/host/reach.c node/http/http.c
         programs/cli/dev_place.c"""),

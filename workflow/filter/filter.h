@@ -61,6 +61,7 @@ struct filter {
     enum filter_order order;
     struct value_head value; /* of a moment: UNSIGNED, microseconds */
     bool is_beginning;       /* the text goes on as it likes */
+    struct bytes literal;    /* the value as it is written: a part of the query's text */
 };
 
 /* What a text says; empty: all. now_us: what `2h ago` counts from; 0: unknown. PAWL_E_INVALID,

@@ -385,6 +385,7 @@ static enum pawl_error value_read(struct reader *reader, enum type type, struct 
     struct piece piece = reader->piece;
     if (piece.kind != PIECE_WORD && piece.kind != PIECE_TEXT)
         return wrong_piece(reader, "a value");
+    filter->literal = bytes_of(reader->text.data + piece.at, reader->at - piece.at);
     TRY(typed_read(reader, type, filter));
     filter->is_beginning = piece.is_beginning;
     if (piece.is_beginning && filter->order != IS_EQUAL && filter->order != IS_UNEQUAL)

@@ -50,6 +50,7 @@ bool allowed_message(struct bytes reason)
         "repeats-step,request-blocked,request-id-reused,reuse-not-stated,run-cancelling,"
         "run-changed,run-compensating,run-draining,run-faulted,run-finished,run-not-found,"
         "run-not-resumable,run-not-stopped,run-open,run-quarantined,run-queued,run-replaced,"
+        "run-unsettled,children-remain,"
         "schedule-not-found,schedule-overlap,several-incidents,signal-not-found,"
         "start-rate-quota,step-ambiguous,step-in-progress,step-not-awaited,step-not-reached,"
         "storage-quota,task-ambiguous,task-not-found,too-many-batches,too-many-migrations,"
@@ -178,7 +179,7 @@ static const struct allowed run = {
 
 static const struct allowed listed_run = {
     .shown = "namespace,workflowId,run,definition,version,status,startedAt,endedAt,tasks,"
-             "unknownKeys",
+             "unknownKeys,parent",
     .masked = "errorMessage",
 };
 

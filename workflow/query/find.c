@@ -71,6 +71,8 @@ static enum pawl_error run_look(struct query *query, struct page *page, struct i
     const bool has_outcome = is_request && run.row.request_outcome.size > 0;
     const struct counted map = counted_map(query->scratch);
     query_head_pack(query->scratch, &run);
+    if (!id128_is_none(run.row.parent.run)) /* an erasure follows it into the archive */
+        pack_pair_id(query->scratch, "parent", run.row.parent.run);
     if (page->has_details)
         TRY(details_pack(query, &run, &page->row));
     if (is_request) {

@@ -144,7 +144,8 @@ backup:
   keep: 7
   credential: { key: admin.pawl } # needs admin
   restore: '' # the name of a backup to restore; only during a restore
-  paused: false # restores paused, and stops backups, sql and kafka; unset it after resuming
+  paused: false # stops backups, archiving, sql and kafka while a restored cluster is paused
+  resume: false # a restore does not start paused, and repeats the lost work without a review
   resources: { requests: { cpu: 100m, memory: 128Mi } }
 
 archive:

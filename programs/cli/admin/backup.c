@@ -14,6 +14,7 @@
 #include "programs/cli/files/copies.h"
 #include "programs/cli/files/layout.h"
 #include "programs/cli/files/mirror.h"
+#include "programs/cli/files/packing.h"
 #include "programs/cli/process/pawld.h"
 #include "programs/common/draft/file_draft.h"
 #include "programs/common/shell/session.h"
@@ -28,6 +29,7 @@ struct copy {
     struct session session;
     const char *path; /* for messages */
     int fd;
+    struct packing packing;
     struct buffer place;
     bool is_over;
     uint64_t bytes;
@@ -49,6 +51,7 @@ static enum pawl_error write_all(struct copy *copy, struct bytes data)
         done += count > 0 ? (size_t)count : 0;
     }
 
+    packing_see(&copy->packing, data);
     write_behind(copy->fd, copy->bytes, copy->bytes + data.size);
     copy->bytes += data.size;
     return PAWL_OK;
@@ -140,8 +143,10 @@ static enum pawl_error copy_finish(struct copy *copy, struct file_draft *draft, 
 {
     char incomplete[PATH_BYTES];
     struct pawl_diag why = {0};
-    if (mirror_update(copy->session.arguments, path, copy->index, draft, &why) == PAWL_OK)
+    if (packing_finish_file(&copy->packing, path, copy->index, draft, &why) == PAWL_OK)
         return name_file(copy, draft, path);
+    if (!copy->packing.is_incomplete)
+        return diag_fail(&copy->session.diag, PAWL_E_IO, "%s", why.text);
 
     snprintf(incomplete, sizeof incomplete, "%s" INCOMPLETE_SUFFIX, path);
     TRY(check_place(copy, incomplete));
@@ -192,8 +197,18 @@ static enum pawl_error copy_stream(struct copy *copy)
 {
     copy->path = "standard output";
     TRY(copy_once(copy));
-    mirror_warn_of_stream(copy->session.arguments);
-    return fsync(copy->fd) == 0 || errno == EINVAL ? PAWL_OK : fail(copy, "sync");
+
+    struct pawl_diag why = {0};
+    const enum pawl_error error = packing_finish_stream(&copy->packing, copy->fd, &why);
+    if (fsync(copy->fd) != 0 && errno != EINVAL)
+        return fail(copy, "sync");
+    if (error == PAWL_OK)
+        return PAWL_OK;
+    return diag_fail(&copy->session.diag, PAWL_E_IO, "%s%s",
+                     copy->packing.is_incomplete
+                         ? "the output has the workflows, but not all stored files: "
+                         : "",
+                     why.text);
 }
 
 /* Reserves standard output for the backup. Anything printed afterwards goes to standard error. */
@@ -211,18 +226,19 @@ static enum exit_code stream_open(const struct arguments *arguments, int *fd_out
 
 static void created_print(const struct copy *copy)
 {
+    const uint64_t bytes = copy->bytes + copy->packing.annex_bytes;
     char size[SIZE_TEXT_BYTES];
     if (wants_json(copy->session.arguments)) {
         struct buffer value = {0};
         pack_map(&value, 2);
-        pack_pair_unsigned(&value, "bytes", copy->bytes);
+        pack_pair_unsigned(&value, "bytes", bytes);
         pack_pair_unsigned(&value, "entry", (uint64_t)copy->index);
         json_print(buffer_bytes(&value));
         buffer_done(&value);
         return;
     }
 
-    size_write(copy->bytes, size);
+    size_write(bytes, size);
     printf("%s: %s, up to log index %lld\n", copy->path, size, (long long)copy->index);
 }
 
@@ -236,14 +252,14 @@ enum exit_code backup_create(const struct arguments *arguments)
         code = session_open(&copy.session, arguments);
     if (code != EXIT_OK)
         return code;
+    packing_init(&copy.packing, &copy.session, is_stream);
     const enum pawl_error error = is_stream ? copy_stream(&copy) : copy_all(&copy, path);
-    if (error == PAWL_OK)
-        mirror_warn_of_remote(arguments, copy.session.pawl);
+    packing_done(&copy.packing);
     if (error == PAWL_E_NOT_FOUND && is_stream)
         code = session_fail(&copy.session, error,
                             "the cluster no longer has the log that this backup needs; discard the "
                             "incomplete output, and retry with a faster reader or with a file");
-    else if (error != PAWL_OK && is_stream && copy.bytes > 0)
+    else if (error != PAWL_OK && is_stream && copy.bytes > 0 && !copy.packing.is_incomplete)
         code = session_fail(&copy.session, error, "discard the incomplete output, and retry");
     else if (error == PAWL_E_NOT_FOUND)
         code = session_fail(&copy.session, error,
@@ -263,7 +279,8 @@ enum exit_code backup_create(const struct arguments *arguments)
 /* An upload that no run mentioned yet may be missing, even if no other file is. */
 static enum exit_code completeness_report(const struct arguments *arguments, enum exit_code code)
 {
-    if (code != EXIT_OK || !layout_is_incomplete(arguments->words[0]))
+    if (code != EXIT_OK || !layout_is_incomplete(arguments->words[0]) ||
+        arguments->values[OPTION_WITHOUT_FILES] != NULL)
         return code;
     return error_print(arguments, PAWL_E_CORRUPT,
                        "this backup is incomplete, because the file store could not be copied; its "
@@ -273,12 +290,25 @@ static enum exit_code completeness_report(const struct arguments *arguments, enu
 
 enum exit_code backup_inspect(const struct arguments *arguments)
 {
-    const struct pawld_words words = {.word = {"--inspect", arguments->words[0]}};
-    return completeness_report(arguments, pawld_ask(arguments, &words));
+    struct pawl_diag diag = {0};
+    struct buffer summary = {0};
+    const struct pawld_words words = {.word = {"--inspect", arguments->words[0]},
+                                      .answer_out = &summary};
+    const enum exit_code code = pawld_ask(arguments, &words);
+
+    const enum pawl_error error =
+        code == EXIT_OK ? copies_inspect(arguments, buffer_bytes(&summary), &diag) : PAWL_OK;
+    buffer_done(&summary);
+    return error == PAWL_OK ? completeness_report(arguments, code)
+                            : error_print(arguments, error, diag.text, NULL);
 }
 
 enum exit_code backup_verify(const struct arguments *arguments)
 {
+    static const char *const verdicts[] = {
+        [COPIES_ALL] = "no damage was found",
+        [COPIES_OMITTED] = "no damage was found in the workflows; stored files are not included",
+        [COPIES_OF_THIS_STORE] = "the workflows are intact, but stored files may be missing"};
     const bool must_run = arguments->values[OPTION_BOOT] != NULL;
     struct pawl_diag diag = {0};
     struct buffer summary = {0};
@@ -287,17 +317,16 @@ enum exit_code backup_verify(const struct arguments *arguments)
     const enum exit_code code = pawld_ask(arguments, &words);
 
     enum pawl_error error = PAWL_OK;
-    bool may_miss_files = false;
+    enum copies_extent extent = COPIES_ALL;
     if (code == EXIT_OK)
-        error = copies_verify(arguments, buffer_bytes(&summary), &may_miss_files, &diag);
+        error = copies_verify(arguments, buffer_bytes(&summary), &extent, &diag);
     buffer_done(&summary);
     if (error != PAWL_OK)
         return error_print(arguments, error, diag.text, NULL);
 
     const enum exit_code verdict = completeness_report(arguments, code);
     if (verdict == EXIT_OK && !wants_json(arguments))
-        puts(may_miss_files ? "the workflows are intact, but stored files may be missing"
-                            : "no damage was found");
+        puts(verdicts[extent]);
     return verdict;
 }
 
@@ -319,7 +348,7 @@ static enum exit_code node_restore(const struct arguments *arguments, struct paw
 enum exit_code backup_restore(const struct arguments *arguments, bool *has_node_out)
 {
     static const enum option passed[] = {OPTION_DATA,    OPTION_NAME, OPTION_PEER,   OPTION_CLIENT,
-                                         OPTION_NEW_KEY, OPTION_ONCE, OPTION_PAUSED, OPTION_COPY};
+                                         OPTION_NEW_KEY, OPTION_ONCE, OPTION_RESUME, OPTION_COPY};
     const char *next =
         arguments->values[OPTION_CONFIG] == NULL
             ? NULL

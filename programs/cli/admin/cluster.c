@@ -8,6 +8,7 @@
 #include "programs/cli/admin/cluster.h"
 #include "programs/cli/admin/commands.h"
 #include "programs/cli/admin/credential.h"
+#include "programs/cli/admin/pause_review.h"
 #include "programs/common/admin/members.h"
 #include "programs/common/admin/report.h"
 #include "programs/common/shell/session.h"
@@ -419,7 +420,9 @@ static enum pawl_error call_cluster_resume(struct session *session)
 
 enum exit_code cluster_resume(const struct arguments *arguments)
 {
-    const enum exit_code code = cluster_command_run(arguments, call_cluster_resume);
+    enum exit_code code = arguments->values[OPTION_YES] == NULL ? pause_review(arguments) : EXIT_OK;
+    if (code == EXIT_OK)
+        code = cluster_command_run(arguments, call_cluster_resume);
 
     /* The answer does not show whether the cluster was paused before. */
     if (code == EXIT_OK && !wants_json(arguments))

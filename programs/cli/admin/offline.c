@@ -6,7 +6,7 @@
 static enum exit_code ask(const struct arguments *arguments, const char *what, const char *file)
 {
     static const enum option passed[] = {OPTION_DATA, OPTION_ABANDON, OPTION_REHEARSAL, OPTION_YES,
-                                         OPTION_PAUSED};
+                                         OPTION_RESUME};
     const struct pawld_words words = {
         .word = {what, file}, .passed = passed, .passed_count = sizeof passed / sizeof passed[0]};
     if (arguments->values[OPTION_DATA] != NULL)

@@ -116,12 +116,8 @@ uint32_t match_comparable(const struct archive_query *query, struct bytes workfl
 {
     const struct bytes attributes = member_of(workflow, "attributes");
     uint32_t found = 0;
-    for (size_t i = 0; i < query->comparison_count; i++) {
-        const struct filter *comparison = query->comparisons[i];
-        const struct bytes value = value_map_part(attributes, comparison->name);
-        const bool wants_string = comparison->value.kind == VALUE_STRING;
-        if (value.size > 0 && (value_kind_of(value) == VALUE_STRING) == wants_string)
+    for (size_t i = 0; i < query->comparison_count; i++)
+        if (value_map_part(attributes, query->comparisons[i]->name).size > 0)
             found |= 1u << i;
-    }
     return found;
 }

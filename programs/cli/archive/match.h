@@ -22,8 +22,7 @@ MUST_USE enum pawl_error match_prepare(struct bytes space, struct bytes text, st
 /* `workflow` is that of a line, in the names of any release. */
 bool match_is_in_space(const struct archive_query *query, struct bytes workflow);
 bool match_wants(const struct archive_query *query, struct bytes workflow);
-/* Sets a bit for each of `comparisons` whose attribute the workflow has, if both values are strings
- * or neither is. */
+/* Sets a bit for each of `comparisons` whose attribute the workflow has. */
 uint32_t match_comparable(const struct archive_query *query, struct bytes workflow);
 /* These return no ID if the workflow has none. */
 struct id128 match_run_of(struct bytes workflow);

@@ -31,6 +31,30 @@ enum pawl_error place_check_mount(const char *folder, struct pawl_diag *diag)
     return PAWL_OK;
 }
 
+static const char *note_path(const char *data, char out[PATH_MAX])
+{
+    snprintf(out, PATH_MAX, "%s/parts/archive.to", data);
+    return out;
+}
+
+bool place_find(const char *data, char archive_out[PATH_MAX])
+{
+    char note[PATH_MAX];
+    const ssize_t size = readlink(note_path(data, note), archive_out, PATH_MAX - 1);
+    archive_out[size > 0 ? size : 0] = '\0';
+    return size > 0;
+}
+
+void place_note(const char *data, const char *archive)
+{
+    char note[PATH_MAX], noted[PATH_MAX];
+    if (place_find(data, noted) && archive != NULL && strcmp(noted, archive) == 0)
+        return;
+
+    (void)unlink(note_path(data, note));
+    [[maybe_unused]] const int ignored = archive != NULL ? symlink(archive, note) : 0;
+}
+
 enum pawl_error place_create(const char *folder, struct pawl_diag *diag)
 {
     if (mkdir(folder, 0700) != 0 && errno != EEXIST)

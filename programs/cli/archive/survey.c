@@ -67,6 +67,8 @@ static enum pawl_error line_add(void *self, struct bytes text)
         line.parent = match_parent_of(workflow);
         survey->comparable |= match_comparable(survey->query, workflow);
     }
+    for (size_t i = 0; i < survey->variant_count && line.round == ROUND_NONE; i++)
+        survey->variant_lines[i] += match_wants(&survey->variants[i], workflow);
     survey->own_line_count += is_own;
     survey->fragment_count += is_fragment;
 
@@ -112,15 +114,16 @@ static bool set_has(const struct run_set *set, struct id128 run)
     return set->count > 0 && bsearch(&run, set->runs, set->count, sizeof run, id_compare) != NULL;
 }
 
-/* Replaces the set with the runs of a round. Returns how many different runs it has. */
-static size_t set_fill(struct run_set *set, const struct survey *survey, uint32_t round)
+/* Adds the runs that have a round from `first` to `last`. Returns how many different runs the set
+ * then has. */
+static size_t set_add(struct run_set *set, const struct surveyed_line *lines, size_t count,
+                      uint32_t first, uint32_t last)
 {
-    set->count = 0;
-    for (size_t i = 0; i < survey->line_count; i++) {
-        if (survey->lines[i].round != round || id128_is_none(survey->lines[i].run))
+    for (const struct surveyed_line *line = lines; count-- > 0; line++) {
+        if (line->round < first || line->round > last || id128_is_none(line->run))
             continue;
         memory_require(ARRAY_RESERVE(&set->runs, &set->capacity, set->count + 1));
-        set->runs[set->count++] = survey->lines[i].run;
+        set->runs[set->count++] = line->run;
     }
     if (set->count == 0)
         return 0;
@@ -132,44 +135,65 @@ static size_t set_fill(struct run_set *set, const struct survey *survey, uint32_
     return different;
 }
 
-static void orphans_find(struct survey *survey, const struct run_set *erased)
+/* Replaces the set with the runs of a round, in the archive and in the cluster. */
+static void set_fill(struct run_set *set, struct survey *survey, uint32_t round)
 {
-    size_t count = 0, capacity = 0;
-    for (size_t i = 0; i < survey->line_count; i++) {
-        if (survey->lines[i].round != ROUND_NONE || !set_has(erased, survey->lines[i].parent))
-            continue;
-        memory_require(ARRAY_RESERVE(&survey->orphans, &capacity, count + 1));
-        survey->orphans[count++] = survey->lines[i].run;
-    }
-    if (count > 0)
-        qsort(survey->orphans, count, sizeof *survey->orphans, id_compare);
+    set->count = 0;
+    (void)set_add(set, survey->lines, survey->line_count, round, round);
+    (void)set_add(set, survey->live, survey->live_count, round, round);
+}
 
+/* Every copy of a child names its parent, so all of them get the same round. */
+static void children_assign(struct surveyed_line *lines, size_t count,
+                            const struct run_set *parents, uint32_t round)
+{
     for (size_t i = 0; i < count; i++)
-        if (i == 0 || !id128_equal(survey->orphans[i - 1], survey->orphans[i]))
-            survey->orphans[survey->orphan_count++] = survey->orphans[i];
+        if (lines[i].round == ROUND_NONE && set_has(parents, lines[i].parent))
+            lines[i].round = round;
+}
+
+/* Counts the runs and lines that would lose their only link to the query. */
+static void links_count(struct survey *survey)
+{
+    struct run_set erased = {0}, live = {0};
+    survey->run_count =
+        set_add(&erased, survey->lines, survey->line_count, ROUND_MATCHES, UINT32_MAX);
+    (void)set_add(&live, survey->live, survey->live_count, ROUND_MATCHES, UINT32_MAX);
+
+    for (size_t i = 0; i < survey->line_count; i++) {
+        const struct surveyed_line *line = &survey->lines[i];
+        survey->orphan_count += line->round == ROUND_NONE && set_has(&erased, line->parent);
+        survey->dependent_count += line->round > ROUND_COPIES && set_has(&live, line->parent);
+    }
+    for (size_t i = 0; i < survey->live_count; i++) {
+        const struct surveyed_line *run = &survey->live[i];
+        if (run->round != ROUND_MATCHES && set_has(&erased, run->parent) &&
+            !set_has(&live, run->parent)) {
+            survey->stranded_count++;
+            survey->stranded = run->run;
+        }
+    }
+    free(erased.runs);
+    free(live.runs);
 }
 
 static void rounds_assign(struct survey *survey)
 {
     struct run_set set = {0};
-    survey->run_count = set_fill(&set, survey, ROUND_MATCHES);
+    set_fill(&set, survey, ROUND_MATCHES);
     survey->last_round = ROUND_COPIES;
     for (size_t i = 0; i < survey->line_count; i++)
         if (survey->lines[i].round == ROUND_NONE && set_has(&set, survey->lines[i].run))
             survey->lines[i].round = ROUND_COPIES;
 
-    if (!survey->includes_children)
-        orphans_find(survey, &set);
-
-    /* Every copy of a child names its parent, so all of them get the same round. */
     while (survey->includes_children && set.count > 0) {
         survey->last_round++;
-        for (size_t i = 0; i < survey->line_count; i++)
-            if (survey->lines[i].round == ROUND_NONE && set_has(&set, survey->lines[i].parent))
-                survey->lines[i].round = survey->last_round;
-        survey->run_count += set_fill(&set, survey, survey->last_round);
+        children_assign(survey->lines, survey->line_count, &set, survey->last_round);
+        children_assign(survey->live, survey->live_count, &set, survey->last_round);
+        set_fill(&set, survey, survey->last_round);
     }
     free(set.runs);
+    links_count(survey);
 }
 
 static int reference_compare(const void *a, const void *b)
@@ -223,6 +247,6 @@ void survey_done(struct survey *survey)
     free((void *)survey->files);
     free(survey->lines);
     free(survey->references);
-    free(survey->orphans);
+    free(survey->live);
     arena_done(&survey->arena);
 }

@@ -5,13 +5,17 @@
  *
  *   round 1      the lines that match the query
  *   round 2      other copies of those runs, which archiving wrote before they changed
- *   round 2 + N  their descendants of depth N, with --children */
+ *   round 2 + N  their descendants of depth N, with --children
+ *
+ * A family can be split between the archive and the cluster, so the cluster's runs get rounds too,
+ * although none of them is erased here. */
 #ifndef PAWL_CLI_ARCHIVE_SURVEY_H
 #define PAWL_CLI_ARCHIVE_SURVEY_H
 
 #include "programs/cli/archive/match.h"
 
 enum { ROUND_NONE = 0, ROUND_MATCHES = 1, ROUND_COPIES = 2 };
+enum { VARIANTS_MAX = 8 };
 
 struct surveyed_line {
     struct id128 run, parent;
@@ -27,6 +31,10 @@ struct surveyed_reference {
 struct survey {
     const struct archive_query *query;
     bool includes_children;
+    const struct archive_query *variants; /* of the query; their matches are only counted */
+    size_t variant_count;
+    struct surveyed_line *live; /* owned: the cluster's runs, of which the matches have a round */
+    size_t live_count;
 
     struct dirent **files;
     size_t file_count;
@@ -39,13 +47,16 @@ struct survey {
     size_t run_count;      /* that are erased, each counted once */
     size_t fragment_count; /* erased lines of runs that were deleted while they were archived */
     uint32_t comparable;   /* match_comparable of all own lines */
-    struct id128 *orphans; /* sorted: the children of erased runs that stay, without --children */
-    size_t orphan_count;
+    size_t variant_lines[VARIANTS_MAX];
+    size_t orphan_count;    /* children of erased lines that stay in the archive */
+    size_t dependent_count; /* erased lines to which only a run in the cluster leads */
+    size_t stranded_count;  /* runs in the cluster to which only an erased line leads */
+    struct id128 stranded;  /* one of them */
     uint32_t last_round;
     struct arena arena;
 };
 
-/* Set `query` and `includes_children`, and zero the rest. Fails if any file is unreadable, because
+/* Set the members up to `live_count`, and zero the rest. Fails if any file is unreadable, because
  * that file may have a matching run, or need a stored file. */
 MUST_USE enum pawl_error survey_read(struct survey *survey, const char *folder,
                                      struct pawl_diag *diag);

@@ -55,8 +55,7 @@ void deleted_files_print(struct bytes files)
 {
     struct node_elements paths = node_elements_of(files);
     if (paths.left > 0)
-        puts("these stored files stay until a sweep or pawl file rm; other workflows may share "
-             "them:");
+        puts("these stored files stay until a sweep or pawl file rm:");
 
     for (struct bytes path, text; node_element_next(&paths, &path) && value_string(path, &text);) {
         fputs("file ", stdout);

@@ -11,6 +11,7 @@
 #include "programs/cli/files/references.h"
 #include "programs/cli/files/setup.h"
 #include "programs/cli/files/staging.h"
+#include "programs/cli/files/unpacking.h"
 #include "programs/common/shell/print.h"
 #include "proto/text/file_id.h"
 #include "runtime/bounded.h"
@@ -18,8 +19,7 @@
 
 /* ---- which files a backup needs ---- */
 
-/* Returns whether the backup has a folder. Streams and remote backups have none, and their files
- * can be safe elsewhere, so that is no error. */
+/* Returns whether the backup has a folder. */
 static bool folder_find(struct walk *walk, const char *backup)
 {
     walk->from = layout_folder(&walk->arena, backup);
@@ -31,18 +31,22 @@ static bool uses_files(struct bytes summary)
     return value_map_is_true(summary, BYTES_LITERAL("usesFiles"));
 }
 
-static void absence_warn(struct walk *walk, const char *backup)
+static bool has_annex(struct bytes summary)
 {
-    const bool is_stream = strcmp(backup, "-") == 0;
-    fprintf(stderr,
-            "warning: this backup does not contain the cluster's stored files, because %s %s; "
-            "unless the file store still has them, copy them there before you start a restored "
-            "node\n",
-            is_stream ? "it" : walk->from, is_stream ? "is a stream" : "does not exist");
-    walk->may_miss_files = true;
+    return value_map_is_true(summary, BYTES_LITERAL("hasAnnex"));
 }
 
-static enum pawl_error list_read(struct walk *walk, const char *backup, struct bytes summary)
+static const char *absence_describe(struct walk *walk, const char *backup)
+{
+    const bool is_stream = strcmp(backup, "-") == 0;
+    return texts_format(&walk->arena,
+                        "this backup does not contain the cluster's stored files%s%s%s",
+                        is_stream ? "" : ", because ", is_stream ? "" : walk->from,
+                        is_stream ? "" : " does not exist");
+}
+
+/* Returns false if the folder has no list of this backup. */
+static bool list_read(struct walk *walk, const char *backup, struct bytes summary)
 {
     struct buffer *list = &walk->list;
     struct pawl_diag ignored = {0};
@@ -55,16 +59,16 @@ static enum pawl_error list_read(struct walk *walk, const char *backup, struct b
     if (file_read(path, FOLDER_LIST_BYTES_MAX, list, &ignored) == PAWL_OK &&
         list->size >= end_size && memcmp(list->data + list->size - end_size, end, end_size) == 0) {
         list->size -= end_size;
-        return PAWL_OK;
+        return true;
     }
 
-    fprintf(stderr,
-            "warning: stored files may be missing, because %s cannot be read or is not this "
-            "backup's list; copy its folder again, including the names that start with a dot\n",
-            path);
-    walk->may_miss_files = true;
+    if (access(walk->from, F_OK) == 0)
+        (void)diag_fail(&walk->skipped, PAWL_E_CORRUPT,
+                        "%s cannot be read or is not this backup's list; copy its folder again, "
+                        "including the names that start with a dot",
+                        path);
     buffer_reset(list);
-    return folder_list(walk);
+    return false;
 }
 
 /* ---- verifying ---- */
@@ -110,33 +114,75 @@ static enum pawl_error store_check(struct walk *walk, const char *backup, struct
 {
     buffer_reset(&walk->list);
     walk->list.limit = FOLDER_LIST_BYTES_MAX;
-    TRY(layout_is_incomplete(backup) ? references_list(walk, backup, store)
-                                     : list_read(walk, backup, summary));
+    const bool is_listed = !layout_is_incomplete(backup) && list_read(walk, backup, summary);
+    if (!is_listed)
+        TRY(references_list(walk, backup, store));
 
     buffer_append(&walk->list, "", 1);
     if (walk->list.is_failed)
         return diag_fail(walk->diag, PAWL_E_NO_MEMORY, "no memory for the list of stored files");
 
-    if (!layout_is_incomplete(backup) && !references_check(walk, backup, store))
+    if (is_listed && !references_check(walk, backup, store))
         walk->may_miss_files = true;
     return listed_check(walk, (char *)walk->list.data, store);
 }
 
+static enum pawl_error annex_check(struct walk *walk, const char *backup, struct bytes summary,
+                                   enum copies_extent *extent_out)
+{
+    struct annex_reader reader;
+    enum pawl_error error = unpacking_open(&reader, backup, summary, walk->diag);
+    if (error == PAWL_OK)
+        error = unpacking_run(&reader, walk, NULL);
+
+    *extent_out = reader.kind == ANNEX_OMITTED ? COPIES_OMITTED : COPIES_ALL;
+    unpacking_close(&reader);
+    return error;
+}
+
+static enum pawl_error folder_check(struct walk *walk, const char *backup, struct bytes summary,
+                                    enum copies_extent *extent_out)
+{
+    if (folder_find(walk, backup) || layout_is_incomplete(backup))
+        TRY(store_check(walk, backup, summary, walk->from));
+    else if (uses_files(summary))
+        return diag_fail(walk->diag, PAWL_E_CORRUPT,
+                         "%s; if they are in a bucket or backed up in another way, pass "
+                         "--without-files",
+                         absence_describe(walk, backup));
+
+    /* Without its list, the folder may have lost the uploads that no run mentions yet. */
+    if (walk->skipped.text[0] != '\0')
+        return diag_fail(walk->diag, PAWL_E_CORRUPT, "%s", walk->skipped.text);
+    *extent_out = walk->may_miss_files ? COPIES_OF_THIS_STORE : COPIES_ALL;
+    return PAWL_OK;
+}
+
 enum pawl_error copies_verify(const struct arguments *arguments, struct bytes summary,
-                              bool *may_miss_files_out, struct pawl_diag *diag)
+                              enum copies_extent *extent_out, struct pawl_diag *diag)
 {
     const char *backup = arguments->words[0];
     struct walk walk = {.diag = diag};
     enum pawl_error error = PAWL_OK;
+    *extent_out = COPIES_OMITTED;
 
-    if (folder_find(&walk, backup) || layout_is_incomplete(backup))
-        error = store_check(&walk, backup, summary, walk.from);
-    else if (uses_files(summary))
-        absence_warn(&walk, backup);
-
-    *may_miss_files_out = walk.may_miss_files;
+    if (arguments->values[OPTION_WITHOUT_FILES] == NULL) {
+        error =
+            (has_annex(summary) ? annex_check : folder_check)(&walk, backup, summary, extent_out);
+    } else if (has_annex(summary) && strcmp(backup, "-") == 0) {
+        /* The writer of a pipe must be able to finish. */
+        for (char chunk[4096]; read(STDIN_FILENO, chunk, sizeof chunk) > 0;)
+            continue;
+    }
     walk_done(&walk);
     return error;
+}
+
+enum pawl_error copies_inspect(const struct arguments *arguments, struct bytes summary,
+                               struct pawl_diag *diag)
+{
+    enum copies_extent extent;
+    return has_annex(summary) ? copies_verify(arguments, summary, &extent, diag) : PAWL_OK;
 }
 
 /* ---- restoring ---- */
@@ -179,29 +225,53 @@ static enum pawl_error target_check(struct walk *walk, enum file_place place)
     return PAWL_OK;
 }
 
-static enum pawl_error files_restore(const struct arguments *arguments, struct bytes summary,
+/* The node marks a store that this command cannot, unless that store has another mark. */
+static void claim_allow(struct walk *walk, const struct file_setup *setup, bool has_files)
+{
+    if (walk->is_for_staging && (!has_files || setup->place == FILES_BUCKET))
+        file_setup_allow_claim(setup, true, &walk->arena);
+}
+
+static enum pawl_error annex_restore(struct annex_reader *reader, const struct file_setup *setup,
                                      struct walk *walk)
+{
+    claim_allow(walk, setup, reader->kind == ANNEX_FILE);
+    if (reader->kind == ANNEX_FILE || reader->kind == ANNEX_LOST)
+        TRY(target_check(walk, setup->place));
+
+    const enum pawl_error error = unpacking_run(reader, walk, setup->data);
+    if (walk->count > 0 && (error == PAWL_OK || error == PAWL_E_CORRUPT))
+        TRY(folder_flush(walk));
+    return error;
+}
+
+static enum pawl_error folder_restore(const struct arguments *arguments, struct bytes summary,
+                                      const struct file_setup *setup, struct walk *walk)
 {
     const char *backup = arguments->words[0];
     const bool has_folder = folder_find(walk, backup);
-    struct file_setup setup = {.data = arguments->values[OPTION_DATA]};
-    TRY(target_find(arguments, walk, &setup));
-    if (!walk->is_for_staging && file_setup_has_identity(&setup))
-        file_setup_note_restore(&setup, &walk->arena);
-
-    /* The node marks a store that this command cannot, unless that store has another mark. */
-    if (walk->is_for_staging && (!has_folder || setup.place == FILES_BUCKET))
-        file_setup_allow_claim(&setup, true, &walk->arena);
+    struct texts marks = {0};
+    claim_allow(walk, setup, has_folder);
 
     if (!has_folder && !layout_is_incomplete(backup)) {
-        if (uses_files(summary) && setup.place != FILES_BUCKET) /* no backup contains a bucket */
-            absence_warn(walk, backup);
-        return PAWL_OK;
+        if (!uses_files(summary) || setup->place == FILES_BUCKET) /* no backup contains a bucket */
+            return PAWL_OK;
+
+        /* Only a file can be read again for its references, and only pawl.yaml names the store. */
+        fprintf(stderr,
+                "warning: %s; unless the file store still has them, copy them there before you "
+                "resume the cluster\n",
+                absence_describe(walk, backup));
+        if (strcmp(backup, "-") == 0 || arguments->values[OPTION_CONFIG] == NULL ||
+            walk->is_for_staging)
+            return PAWL_OK;
     }
 
-    TRY(target_check(walk, setup.place));
-    if (has_folder && walk->is_for_staging)
-        TRY(staging_store_claim(walk, setup.data));
+    TRY(target_check(walk, setup->place));
+    if (has_folder && walk->is_for_staging) {
+        TRY(staging_marks_list(walk, walk->from, &marks));
+        TRY(staging_store_claim(walk, &marks, setup->data));
+    }
     if (has_folder)
         TRY(folder_copy(walk));
     if (walk->list.size > 0)
@@ -209,9 +279,31 @@ static enum pawl_error files_restore(const struct arguments *arguments, struct b
 
     /* A shared store that has survived can have what the folder is missing. */
     TRY(store_check(walk, backup, summary, walk->to));
+    if (walk->skipped.text[0] != '\0')
+        fprintf(stderr, "warning: %s\n", walk->skipped.text);
     if (has_folder && !wants_json(arguments))
         printf("files: restored from %s to %s\n", walk->from, walk->to);
     return PAWL_OK;
+}
+
+static enum pawl_error files_restore(const struct arguments *arguments, struct bytes summary,
+                                     struct walk *walk)
+{
+    struct file_setup setup = {.data = arguments->values[OPTION_DATA]};
+    struct annex_reader reader;
+    TRY(target_find(arguments, walk, &setup));
+    if (!walk->is_for_staging && file_setup_has_identity(&setup))
+        file_setup_note_restore(&setup, &walk->arena);
+    if (!has_annex(summary))
+        return folder_restore(arguments, summary, &setup, walk);
+
+    enum pawl_error error = unpacking_open(&reader, arguments->words[0], summary, walk->diag);
+    if (error == PAWL_OK)
+        error = annex_restore(&reader, &setup, walk);
+    if (error == PAWL_OK && walk->count > 0 && !wants_json(arguments))
+        printf("files: restored to %s\n", walk->to);
+    unpacking_close(&reader);
+    return error;
 }
 
 enum pawl_error copies_restore(const struct arguments *arguments, struct bytes summary,
@@ -224,8 +316,13 @@ enum pawl_error copies_restore(const struct arguments *arguments, struct bytes s
 
     if (error == PAWL_E_CORRUPT)
         error = diag_fail(diag, error,
-                          "the node is restored, but %s; repair the folder and repeat with --once, "
+                          "the node is restored, but %s; repair the backup and repeat with --once, "
                           "or start the node without them",
+                          why.text);
+    else if (error == PAWL_E_UNSUPPORTED && has_annex(summary))
+        error = diag_fail(diag, PAWL_E_IO,
+                          "the node is restored, but not its files: %s; restore once more into "
+                          "another DIR without --config, and copy DIR/files into the bucket",
                           why.text);
     else if (error == PAWL_E_UNSUPPORTED)
         error = diag_fail(diag, PAWL_E_IO,

@@ -118,6 +118,15 @@ static bool is_about_erasures(const char *key)
            bytes_equal(name, BYTES_LITERAL("/" FILE_ERASURES_MARK));
 }
 
+bool folder_is_backed_up(const char *key)
+{
+    const char *slash = strchr(key, '/');
+    if (slash != NULL && (strchr(slash + 1, '/') != NULL ||
+                          !file_space_is_valid(bytes_of(key, (size_t)(slash - key)))))
+        return false;
+    return is_lasting(key) || is_about_erasures(key);
+}
+
 static void list_add(struct walk *walk, const char *key)
 {
     if (!is_lasting(key))
@@ -129,19 +138,6 @@ static void list_add(struct walk *walk, const char *key)
     buffer_append(&walk->list, size, strlen(size));
     buffer_append(&walk->list, key, strlen(key));
     buffer_append(&walk->list, "\n", 1);
-}
-
-static enum pawl_error file_list(struct walk *walk, const char *key)
-{
-    list_add(walk, key);
-    return PAWL_OK;
-}
-
-enum pawl_error folder_list(struct walk *walk)
-{
-    walk->visit = file_list;
-    walk->list.limit = FOLDER_LIST_BYTES_MAX;
-    return folder_walk(walk);
 }
 
 /* ---- contents ---- */
@@ -417,16 +413,44 @@ static void erasure_note(struct walk *walk, const char *key)
     buffer_append(&walk->erased, id, strlen(id) + 1);
 }
 
+int folder_open(struct walk *walk, const char *key, uint64_t *size_out)
+{
+    char source[PATH_MAX];
+    struct pawl_diag reason = {0};
+    const int fd = file_open_no_link(folder_join(walk->from, key, source), size_out, &reason);
+    if (fd < 0) {
+        if (access(source, F_OK) == 0 || errno != ENOENT) /* or it was deleted meanwhile */
+            (void)diag_fail(&walk->skipped, PAWL_E_IO, "cannot read %s: %s", source, reason.text);
+        return -1;
+    }
+
+    if (!content_fits(fd, walk->from, key)) {
+        (void)diag_fail(&walk->skipped, PAWL_E_CORRUPT,
+                        "the stored file %s is corrupt; store it again, or delete it with pawl "
+                        "file rm --force",
+                        key);
+        close(fd);
+        return -1;
+    }
+    walk->list.limit = FOLDER_LIST_BYTES_MAX;
+    list_add(walk, key);
+    return fd;
+}
+
+static bool is_kept_from_staging(const struct walk *walk, const char *key)
+{
+    return walk->is_for_staging && (folder_is_mark(key) || is_space_key(key));
+}
+
 static enum pawl_error file_copy(struct walk *walk, const char *key)
 {
-    char source[PATH_MAX], target[PATH_MAX];
-    struct pawl_diag reason = {0};
+    char target[PATH_MAX];
     uint64_t size;
     erasure_note(walk, key);
-    if (!is_lasting(key) && !is_about_erasures(key))
+    if (!folder_is_backed_up(key))
         return PAWL_OK;
 
-    if (walk->is_for_staging && (folder_is_mark(key) || is_space_key(key))) {
+    if (is_kept_from_staging(walk, key)) {
         list_add(walk, key);
         return is_space_key(key) ? space_key_generate(walk, key) : PAWL_OK;
     }
@@ -441,27 +465,41 @@ static enum pawl_error file_copy(struct walk *walk, const char *key)
         return PAWL_OK;
     }
 
-    const int fd = file_open_no_link(folder_join(walk->from, key, source), &size, &reason);
-    if (fd < 0) {
-        if (access(source, F_OK) == 0 || errno != ENOENT) /* or it was deleted meanwhile */
-            (void)diag_fail(&walk->skipped, PAWL_E_IO, "cannot read %s: %s", source, reason.text);
+    const int fd = folder_open(walk, key, &size);
+    if (fd < 0)
         return PAWL_OK;
-    }
 
-    enum pawl_error error = PAWL_OK;
-    if (needs_sum) {
-        error = space_key_copy(walk, fd, key, target);
-        list_add(walk, key);
-    } else if (content_fits(fd, walk->from, key)) {
-        error = content_copy(walk, fd, size, target);
-        list_add(walk, key);
-    } else {
-        (void)diag_fail(&walk->skipped, PAWL_E_CORRUPT,
-                        "the stored file %s is corrupt; store it again, or delete it with pawl "
-                        "file rm",
-                        key);
-    }
+    const enum pawl_error error =
+        needs_sum ? space_key_copy(walk, fd, key, target) : content_copy(walk, fd, size, target);
     close(fd);
+    return error;
+}
+
+enum pawl_error folder_receive(struct walk *walk, const char *key, uint64_t size,
+                               folder_source *source, void *user, bool *is_intact_out)
+{
+    char target[PATH_MAX], copy[PATH_MAX];
+    struct file_draft draft;
+    assert(folder_is_backed_up(key));
+
+    walk->size = size;
+    folder_join(walk->to, key, target);
+    if (is_kept_from_staging(walk, key)) {
+        TRY(source(user, -1, is_intact_out));
+        return is_space_key(key) ? space_key_generate(walk, key) : PAWL_OK;
+    }
+    if (copy_renew(walk, key, target))
+        return source(user, -1, is_intact_out);
+
+    const char *folder = dirname(folder_join("", target, copy));
+    TRY(folder_make(walk, walk->to));
+    TRY(folder_make(walk, folder));
+    TRY(draft_start(walk, folder, &draft));
+    const enum pawl_error error = source(user, draft.fd, is_intact_out);
+    if (error == PAWL_OK && *is_intact_out)
+        return draft_finish(walk, &draft, true, target);
+
+    file_draft_close(&draft);
     return error;
 }
 

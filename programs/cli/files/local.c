@@ -31,17 +31,25 @@ static char *connection_path(const struct arguments *arguments, char out[PATH_MA
                : NULL;
 }
 
+const char *local_data_find(const struct arguments *arguments, struct arena *arena)
+{
+    char resolved[PATH_MAX];
+    return connection_path(arguments, resolved) != NULL
+               ? texts_format(arena, "%s", dirname(resolved))
+               : NULL;
+}
+
 const char *local_files_find(const struct arguments *arguments, struct arena *arena)
 {
     const char *given = getenv("PAWL_FILES"), *settings = NULL;
-    char resolved[PATH_MAX];
     struct buffer text = {0};
     if (bytes_string(given).size > 0)
         return given;
-    if (connection_path(arguments, resolved) == NULL)
+    const char *data = local_data_find(arguments, arena);
+    if (data == NULL)
         return NULL;
 
-    const char *path = texts_format(arena, "%s/parts/files.json", dirname(resolved));
+    const char *path = texts_format(arena, "%s/parts/files.json", data);
     if (file_read_regular(path, "settings", &text, NULL) == PAWL_OK)
         settings = arena_string(arena, buffer_bytes(&text));
     buffer_done(&text);
@@ -53,8 +61,10 @@ static struct local_store store_describe(struct bytes settings, struct arena *ar
     const struct bytes directory = value_map_string(settings, BYTES_LITERAL("directory"));
     const struct bytes link = value_map_string(settings, BYTES_LITERAL("identity"));
     struct bytes bucket;
-    if (directory.size == 0 || value_map_get(settings, BYTES_LITERAL("s3"), &bucket))
-        return (struct local_store){.kind = STORE_NONE};
+    if (value_map_get(settings, BYTES_LITERAL("s3"), &bucket))
+        return (struct local_store){.kind = STORE_BUCKET};
+    if (directory.size == 0)
+        return (struct local_store){.kind = STORE_OFF};
 
     const char *path =
         texts_format(arena, "%.*s", (int)directory.size, (const char *)directory.data);
@@ -73,7 +83,7 @@ struct local_store local_store_of(const char *settings, struct arena *arena)
 {
     struct buffer value = {0};
     if (bytes_string(settings).size == 0)
-        return (struct local_store){.kind = STORE_NONE};
+        return (struct local_store){.kind = STORE_UNKNOWN};
 
     struct local_store store = {STORE_MOUNTED, settings, settings};
     if (json_read(bytes_string(settings), NULL, &value, NULL) == PAWL_OK)

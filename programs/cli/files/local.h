@@ -5,13 +5,17 @@
 #include "programs/common/shell/command.h"
 #include "proto/base/arena.h"
 
+/* Returns the data directory of the node whose socket the command uses, or NULL. */
+const char *local_data_find(const struct arguments *arguments, struct arena *arena);
 /* Returns PAWL_FILES if that is set, or else the settings of the supervisor whose socket, or whose
  * connection under pawl dev, the command uses. Returns NULL for any other connection. */
 const char *local_files_find(const struct arguments *arguments, struct arena *arena);
 
 struct local_store {
     enum local_kind {
-        STORE_NONE,   /* or it is off, or a bucket */
+        STORE_UNKNOWN, /* the connection leads to no machine */
+        STORE_OFF,
+        STORE_BUCKET,
         STORE_UNUSED, /* the cluster has not recorded it, so nothing was stored */
         STORE_LAZY,   /* its first file creates the directory */
         STORE_MOUNTED,

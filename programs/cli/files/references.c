@@ -1,13 +1,16 @@
 #include "programs/cli/files/references.h"
 
 #include <assert.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <search.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "programs/cli/process/pawld.h"
 #include "programs/cli/process/texts.h"
+#include "programs/common/draft/file_draft.h"
 #include "programs/common/resources/document.h"
 #include "programs/common/shell/print.h"
 
@@ -15,8 +18,7 @@ enum { NAMES_MAX = 10 }; /* every scheduled backup repeats its warnings in the l
 
 /* The referenced files that a list does not have. */
 struct unlisted {
-    void *listed; /* a tree of keys */
-    struct buffer answer;
+    void *listed;                       /* a tree of keys */
     struct node_elements keys, details; /* those that remain */
 };
 
@@ -41,43 +43,47 @@ static void listed_add(struct unlisted *unlisted, struct bytes key)
     memory_require(found != NULL);
 }
 
-static enum pawl_error unlisted_read(struct unlisted *unlisted, const char *backup,
-                                     struct pawl_diag *diag)
-{
-    *unlisted = (struct unlisted){0};
-    const enum pawl_error error = pawld_read("--mentions", backup, &unlisted->answer, diag);
-    if (error != PAWL_OK) {
-        buffer_done(&unlisted->answer);
-        return error;
-    }
-
-    unlisted->keys = node_elements_of(member_of(buffer_bytes(&unlisted->answer), "files"));
-    unlisted->details = node_elements_of(member_of(buffer_bytes(&unlisted->answer), "details"));
-    return PAWL_OK;
-}
-
-static bool unlisted_init(struct unlisted *unlisted, const char *backup, struct bytes list)
+static bool mentions_read(const char *backup, struct buffer *mentions_out)
 {
     struct pawl_diag why = {0};
-    if (unlisted_read(unlisted, backup, &why) != PAWL_OK) {
-        fprintf(stderr, "warning: cannot tell whether the backup has every referenced file: %s\n",
-                why.text);
-        return false;
-    }
+    if (pawld_read("--mentions", backup, mentions_out, &why) == PAWL_OK)
+        return true;
 
+    fprintf(stderr, "warning: cannot tell whether the backup has every referenced file: %s\n",
+            why.text);
+    return false;
+}
+
+bool references_read_draft(const struct file_draft *snapshot, struct buffer *mentions_out)
+{
+    if (snapshot->is_at_path)
+        return mentions_read(snapshot->path, mentions_out);
+
+    /* pawld reaches a draft without a name through a descriptor that it inherits. */
+    char path[32];
+    const int fd = fcntl(snapshot->fd, F_DUPFD, STDERR_FILENO + 1);
+    snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+    const bool is_read = mentions_read(path, mentions_out);
+    if (fd >= 0)
+        close(fd);
+    return is_read;
+}
+
+static void unlisted_init(struct unlisted *unlisted, struct bytes mentions, struct bytes list)
+{
+    *unlisted = (struct unlisted){.keys = node_elements_of(member_of(mentions, "files")),
+                                  .details = node_elements_of(member_of(mentions, "details"))};
     for (size_t at = 0, key_at = 0; at < list.size; at++) {
         if (list.data[at] == ' ')
             key_at = at + 1;
         else if (list.data[at] == '\n')
             listed_add(unlisted, bytes_of(list.data + key_at, at - key_at));
     }
-    return true;
 }
 
 static void unlisted_done(struct unlisted *unlisted)
 {
     tdestroy(unlisted->listed, free);
-    buffer_done(&unlisted->answer);
 }
 
 static bool unlisted_next(struct unlisted *unlisted, struct reference *out)
@@ -112,11 +118,15 @@ static void reference_warn(const struct reference *reference, const char *findin
         return;
     }
 
-    fputs(" (workflow ", stderr);
-    text_print(stderr, detail_of(reference, "workflowId"));
-    fputs(" in ", stderr);
-    text_print(stderr, detail_of(reference, "namespace"));
-    fputs(", run ", stderr);
+    fputs(" (", stderr);
+    if (detail_of(reference, "workflowId").size > 0) {
+        fputs("workflow ", stderr);
+        text_print(stderr, detail_of(reference, "workflowId"));
+        fputs(" in ", stderr);
+        text_print(stderr, detail_of(reference, "namespace"));
+        fputs(", ", stderr);
+    }
+    fputs("run ", stderr);
     text_print(stderr, detail_of(reference, "run"));
     fputs(")\n", stderr);
 }
@@ -130,13 +140,27 @@ static void absence_explain(uint64_t count, const char *advice)
                 count, advice);
 }
 
-bool references_keep(struct walk *walk, const char *backup)
+/* `folder` has the keys and the notes of the store. Sets `skipped` if the absent file is lost. */
+static bool loss_note(struct walk *walk, const struct reference *reference, const char *folder)
+{
+    if (!folder_records_erasures(folder, reference->key) ||
+        origin_of(reference, folder) != ORIGIN_THIS_STORE)
+        return false;
+
+    if (walk->skipped.text[0] == '\0')
+        (void)diag_fail(&walk->skipped, PAWL_E_IO,
+                        "the store is missing %s; copy it back, or accept its loss with pawl file "
+                        "rm --force",
+                        reference->key);
+    return true;
+}
+
+void references_keep(struct walk *walk, struct bytes mentions)
 {
     struct unlisted unlisted;
     struct reference reference;
     uint64_t kept_count = 0, absent_count = 0;
-    if (!unlisted_init(&unlisted, backup, buffer_bytes(&walk->list)))
-        return false;
+    unlisted_init(&unlisted, mentions, buffer_bytes(&walk->list));
 
     /* A file that was deleted on purpose must expire with the earlier backups. */
     memory_require(!walk->erased.is_failed);
@@ -152,12 +176,8 @@ bool references_keep(struct walk *walk, const char *backup)
         const uint64_t count = is_kept ? ++kept_count : ++absent_count;
         if (count <= NAMES_MAX)
             reference_warn(&reference, is_kept ? "only in the backup" : "not in the backup");
-        if (!is_kept && folder_records_erasures(walk->to, key) &&
-            origin_of(&reference, walk->to) == ORIGIN_THIS_STORE)
-            (void)diag_fail(&walk->skipped, PAWL_E_IO,
-                            "the store is missing %s; copy it back, or accept its loss with pawl "
-                            "file rm",
-                            key);
+        if (!is_kept)
+            (void)loss_note(walk, &reference, walk->to);
     }
     unlisted_done(&unlisted);
 
@@ -168,16 +188,38 @@ bool references_keep(struct walk *walk, const char *backup)
                 "back\n",
                 kept_count, walk->to);
     absence_explain(absent_count, absent_count > NAMES_MAX ? "; pawl backup verify lists all" : "");
-    return true;
+}
+
+enum pawl_error references_visit_lost(struct walk *walk, struct bytes mentions)
+{
+    struct unlisted unlisted;
+    struct reference reference;
+    uint64_t absent_count = 0;
+    enum pawl_error error = PAWL_OK;
+    unlisted_init(&unlisted, mentions, buffer_bytes(&walk->list));
+
+    while (error == PAWL_OK && unlisted_next(&unlisted, &reference)) {
+        if (walk->from != NULL && folder_has_erased(walk->from, reference.key))
+            continue;
+
+        if (walk->from == NULL || loss_note(walk, &reference, walk->from))
+            error = walk->visit(walk, reference.key);
+        else if (++absent_count <= NAMES_MAX)
+            reference_warn(&reference, "not in the backup");
+    }
+    unlisted_done(&unlisted);
+    absence_explain(absent_count, "");
+    return error;
 }
 
 bool references_check(const struct walk *walk, const char *backup, const char *store)
 {
     struct unlisted unlisted;
     struct reference reference;
+    struct buffer mentions = {0};
     uint64_t absent_count = 0;
-    if (!unlisted_init(&unlisted, backup, buffer_bytes(&walk->list)))
-        return false;
+    const bool is_read = mentions_read(backup, &mentions);
+    unlisted_init(&unlisted, buffer_bytes(&mentions), buffer_bytes(&walk->list));
 
     while (unlisted_next(&unlisted, &reference))
         if (!folder_has_erased(store, reference.key) &&
@@ -186,15 +228,18 @@ bool references_check(const struct walk *walk, const char *backup, const char *s
             absent_count++;
         }
     unlisted_done(&unlisted);
+    buffer_done(&mentions);
     absence_explain(absent_count, "");
-    return absent_count == 0;
+    return is_read && absent_count == 0;
 }
 
 enum pawl_error references_list(struct walk *walk, const char *backup, const char *store)
 {
     struct unlisted unlisted;
     struct reference reference;
-    TRY(unlisted_read(&unlisted, backup, walk->diag));
+    struct buffer mentions = {0};
+    const enum pawl_error error = pawld_read("--mentions", backup, &mentions, walk->diag);
+    unlisted_init(&unlisted, buffer_bytes(&mentions), bytes_of(NULL, 0));
 
     while (unlisted_next(&unlisted, &reference)) {
         if (folder_has_erased(store, reference.key))
@@ -209,5 +254,6 @@ enum pawl_error references_list(struct walk *walk, const char *backup, const cha
         }
     }
     unlisted_done(&unlisted);
-    return PAWL_OK;
+    buffer_done(&mentions);
+    return error;
 }

@@ -6,10 +6,17 @@
 
 #include "programs/cli/files/folder.h"
 
+struct file_draft;
+
+/* Appends the `mentions` of a backup that is being written. Warns, and returns false, if they
+ * cannot be read. */
+bool references_read_draft(const struct file_draft *snapshot, struct buffer *mentions_out);
 /* Adds to `list` the earlier copies of referenced files that the store no longer has. Warns of
- * those, and of the files without a copy. A lost file without a copy sets `skipped`.
- * Returns false if the references cannot be read. */
-bool references_keep(struct walk *walk, const char *backup);
+ * those, and of the files without a copy. A lost file without a copy sets `skipped`. */
+void references_keep(struct walk *walk, struct bytes mentions);
+/* For a backup without a folder: calls `visit` for each lost file outside `list`, sets `skipped`
+ * for it, and warns of the others. If `from` is NULL, all files count as lost. */
+MUST_USE enum pawl_error references_visit_lost(struct walk *walk, struct bytes mentions);
 /* Warns of each referenced file outside `list` that is neither intact nor deleted in `store`.
  * Returns false if there is such a file, or if the references cannot be read. */
 bool references_check(const struct walk *walk, const char *backup, const char *store);

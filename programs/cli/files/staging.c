@@ -12,7 +12,7 @@
 #include "runtime/bounded.h"
 
 /* A store in the data directory does not exist yet. */
-static enum pawl_error marks_list(struct walk *walk, const char *path, struct texts *marks_out)
+enum pawl_error staging_marks_list(struct walk *walk, const char *path, struct texts *marks_out)
 {
     DIR *folder = opendir(path);
     int failure = folder == NULL && errno != ENOENT ? errno : 0;
@@ -40,16 +40,16 @@ static bool is_in_use_by(struct arena *arena, const struct texts *marks, const c
            texts_contain(marks, texts_format(arena, FOLDER_MARK_PREFIX "%s", identity));
 }
 
-enum pawl_error staging_store_claim(struct walk *walk, const char *data)
+enum pawl_error staging_store_claim(struct walk *walk, const struct texts *original,
+                                    const char *data)
 {
-    struct texts original = {0}, own = {0}, found = {0};
-    TRY(marks_list(walk, walk->to, &found));
+    struct texts own = {0}, found = {0};
+    TRY(staging_marks_list(walk, walk->to, &found));
     if (is_in_use_by(&walk->arena, &found, data))
         return PAWL_OK;
 
-    TRY(marks_list(walk, walk->from, &original));
-    for (size_t i = 0; i < original.count; i++) {
-        const uint64_t identity = strtoull(original.at[i] + strlen(FOLDER_MARK_PREFIX), NULL, 16);
+    for (size_t i = 0; i < original->count; i++) {
+        const uint64_t identity = strtoull(original->at[i] + strlen(FOLDER_MARK_PREFIX), NULL, 16);
         TEXTS_ADD(&walk->arena, &own, FOLDER_MARK_PREFIX "%016" PRIx64,
                   store_identity_of_copy(identity));
     }
@@ -57,7 +57,7 @@ enum pawl_error staging_store_claim(struct walk *walk, const char *data)
     for (size_t i = 0; i < found.count; i++)
         if (!texts_contain(&own, found.at[i]))
             return diag_fail(walk->diag, PAWL_E_CONFLICT, "%s has the mark of %s cluster", walk->to,
-                             texts_contain(&original, found.at[i]) ? "the original" : "another");
+                             texts_contain(original, found.at[i]) ? "the original" : "another");
 
     for (size_t i = 0; i < own.count; i++)
         TRY(folder_create(walk, own.at[i], BYTES_LITERAL("The file store of a staging copy.\n")));

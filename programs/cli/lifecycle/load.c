@@ -165,7 +165,6 @@ static enum pawl_error mistakes_judge(const struct machine *machine, const struc
 {
     const bool is_service = !is_check && machine->dev_line == NULL;
     const bool is_reload = is_service && machine->plan != NULL;
-    config_warn(config, is_service);
     if (is_service && !is_reload && config_has_only_part_mistakes(config)) {
         if (config_report(config, true, NULL) != PAWL_OK)
             log_print("warn", "starting the node and the parts that these mistakes do not concern");

@@ -1,7 +1,9 @@
 #include "programs/cli/process/pawld.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -107,7 +109,7 @@ static void members_print(struct bytes answer)
 
 static void answer_print(const struct arguments *arguments, struct bytes answer)
 {
-    static const char *const apart[] = {"members", "problems", NULL};
+    static const char *const apart[] = {"members", "problems", "hasAnnex", NULL};
     struct buffer map = {0}, converted = {0};
     if (wants_json(arguments)) {
         answer_json_print(arguments, API_NodeStatus, answer);
@@ -193,23 +195,78 @@ enum exit_code pawld_ask(const struct arguments *arguments, const struct pawld_w
     return code;
 }
 
-enum pawl_error pawld_read(const char *option, const char *file, struct buffer *answer_out,
-                           struct pawl_diag *diag)
+/* Frees `output`. Returns whether it had an answer. */
+static bool answer_take(struct buffer *output, struct buffer *answer_out)
 {
     const struct value_limits limits = {PAWLD_ANSWER_BYTES_MAX, VALUE_DEPTH_MAX, UINT32_MAX};
-    struct buffer output = {.limit = limits.bytes_max}, value = {.limit = limits.bytes_max};
+    struct buffer value = {.limit = limits.bytes_max};
     struct bytes answer;
-    const int status = run_words(NULL, &(struct pawld_words){.word = {option, file}}, &output);
-    const bool has_answer = status == 0 &&
-                            json_read(buffer_bytes(&output), &limits, &value, NULL) == PAWL_OK &&
+    const bool has_answer = json_read(buffer_bytes(output), &limits, &value, NULL) == PAWL_OK &&
                             value_map_get(buffer_bytes(&value), BYTES_LITERAL("answer"), &answer);
 
     answer_out->limit = limits.bytes_max;
     if (has_answer)
         pack_value(answer_out, answer);
-    buffer_done(&output);
+    buffer_done(output);
     buffer_done(&value);
-    return has_answer && !answer_out->is_failed
+    return has_answer && !answer_out->is_failed;
+}
+
+enum pawl_error pawld_read(const char *option, const char *file, struct buffer *answer_out,
+                           struct pawl_diag *diag)
+{
+    struct buffer output = {.limit = PAWLD_ANSWER_BYTES_MAX};
+    const int status = run_words(NULL, &(struct pawld_words){.word = {option, file}}, &output);
+    return answer_take(&output, answer_out) && status == 0
                ? PAWL_OK
                : diag_fail(diag, PAWL_E_IO, "pawld %s cannot read %s", option, file);
+}
+
+/* ---- feeding it ---- */
+
+void pawld_feed_open(struct pawld_feed *feed, const char *option)
+{
+    int ends[2];
+    *feed = (struct pawld_feed){-1, -1, memfd_create("answer", MFD_CLOEXEC)};
+    if (feed->output_fd < 0 || pipe2(ends, O_CLOEXEC) != 0)
+        return;
+
+    feed->child = fork_dependent();
+    if (feed->child == 0) {
+        char *words[] = {(char[]){"pawld"}, (char *)(uintptr_t)option, (char[]){"-"}, NULL};
+        dup2(ends[0], STDIN_FILENO);
+        dup2(feed->output_fd, STDOUT_FILENO);
+        pawld_become(words);
+    }
+    close(ends[0]);
+    feed->input_fd = ends[1];
+}
+
+void pawld_feed_write(struct pawld_feed *feed, struct bytes data)
+{
+    for (size_t done = 0; done < data.size;) {
+        const ssize_t count =
+            TEMP_FAILURE_RETRY(write(feed->input_fd, data.data + done, data.size - done));
+        if (count < 0)
+            return;
+        done += (size_t)count;
+    }
+}
+
+enum pawl_error pawld_feed_close(struct pawld_feed *feed, struct buffer *answer_out,
+                                 struct pawl_diag *diag)
+{
+    struct buffer output = {.limit = PAWLD_ANSWER_BYTES_MAX};
+    int status = -1;
+    if (feed->input_fd >= 0)
+        close(feed->input_fd);
+    if (feed->child > 0 && waitpid(feed->child, &status, 0) == feed->child &&
+        lseek(feed->output_fd, 0, SEEK_SET) == 0)
+        read_all(feed->output_fd, &output);
+    if (feed->output_fd >= 0)
+        close(feed->output_fd);
+
+    return answer_take(&output, answer_out) && status == 0
+               ? PAWL_OK
+               : diag_fail(diag, PAWL_E_IO, "pawld cannot read the stream");
 }

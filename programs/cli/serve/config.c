@@ -121,37 +121,17 @@ bool config_has_only_part_mistakes(const struct config *config)
     return config->mistake_count < MISTAKES_MAX; /* further ones are unknown */
 }
 
-static void minutes_warn(const struct config *config, struct bytes node, bool is_log)
+enum pawl_error config_period_check(struct bytes text, struct pawl_diag *diag)
 {
-    struct document document = config->document;
-    struct pawl_diag warning = {0};
-    struct bytes text;
     size_t digits = 0;
-    if (!value_string(node, &text))
-        return;
     while (digits < text.size && text.data[digits] >= '0' && text.data[digits] <= '9')
         digits++;
     if (digits == 0 || digits + 1 != text.size || text.data[digits] != 'm')
-        return;
-
-    document.diag = &warning;
-    (void)document_fail(&document, node,
-                        "warning: a retention of %.*s means minutes, not months; write months as "
-                        "days, such as 180d, or confirm the minutes as PT%.*sM",
-                        TEXT_OF(text), (int)digits, (const char *)text.data);
-    (is_log ? log_print : log_plain)("warn", "%s", warning.text);
-}
-
-void config_warn(const struct config *config, bool is_log)
-{
-    struct node_pair pair;
-    EACH_PAIR (pair, config_get(config, "namespaces")) {
-        const struct bytes retention = member_of(pair.value, "retention");
-        minutes_warn(config, member_of(pair.value, "archiveAfter"), is_log);
-        minutes_warn(config, retention, is_log);
-        minutes_warn(config, member_of(retention, "keep"), is_log);
-        minutes_warn(config, member_of(retention, "failed"), is_log);
-    }
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_INVALID,
+                     "%.*s could be minutes or months; write months as days, such as 180d, or "
+                     "minutes as PT%.*sM",
+                     TEXT_OF(text), (int)digits, (const char *)text.data);
 }
 
 enum pawl_error config_report(const struct config *config, bool is_log, struct pawl_diag *diag)
@@ -329,6 +309,14 @@ static void nodes_read(struct config *config)
                "behind a proxy that terminates TLS");
 }
 
+static void period_check(struct config *config, struct bytes node)
+{
+    struct pawl_diag diag = {0};
+    struct bytes text;
+    if (value_string(node, &text) && config_period_check(text, &diag) != PAWL_OK)
+        REJECT(config, node, "%s", diag.text);
+}
+
 static void rules_check(struct config *config, struct bytes settings)
 {
     const struct bytes retention = member_of(settings, "retention");
@@ -337,13 +325,22 @@ static void rules_check(struct config *config, struct bytes settings)
     const struct bytes failed = member_of(retention, "failed"),
                        quota = member_of(settings, "quota");
     const uint64_t keep_ms = config_duration_ms(keep), failed_ms = config_duration_ms(failed);
+    const struct bytes age = member_of(settings, "archiveAfter");
     struct node_pair pair;
+    period_check(config, keep);
+    period_check(config, failed);
+    period_check(config, age);
+
+    /* A node still starts with this conflict, because suspended rules lose nothing. */
+    if (keep_ms > 0 && keep_ms < config_duration_ms(age))
+        config_reject_part(config, keep,
+                           "this retention would delete nothing, because 'archiveAfter' keeps the "
+                           "workflows and then archives them; remove one of the two");
     if (keep_ms > 0 && keep_ms < RETENTION_MS_MIN)
         REJECT(config, keep, "the retention must be at least 10s");
     if (failed_ms > 0 && (failed_ms < keep_ms || is_word(keep, "forever")))
         REJECT(config, failed, "'failed' cannot be shorter than 'keep'");
-    if (member_of(settings, "archiveAfter").size > 0 &&
-        member_of(config->document.root, "archive").size == 0)
+    if (age.size > 0 && member_of(config->document.root, "archive").size == 0)
         REJECT(config, node_key(settings, "archiveAfter"),
                "'archiveAfter' needs a directory; add 'archive: { to: DIR }' at the top level");
     if (member_of(quota, "burst").size > 0 && member_of(quota, "starts").size == 0)

@@ -47,8 +47,8 @@ void config_reject(struct config *config, struct bytes node, const char *text);
 /* The same for a mistake that stops only one part, such as a missing file. */
 void config_reject_part(struct config *config, struct bytes node, const char *text);
 bool config_has_only_part_mistakes(const struct config *config);
-/* Prints the settings that are valid, but probably not meant. */
-void config_warn(const struct config *config, bool is_log);
+/* Rejects a period of retention such as 6m, by which people also mean months. */
+MUST_USE enum pawl_error config_period_check(struct bytes text, struct pawl_diag *diag);
 #define REJECT(config, node, ...)                                                                  \
     config_reject(config, node, texts_format(&(config)->arena, __VA_ARGS__))
 /* Prints the mistakes, as log records if `is_log`. Returns PAWL_E_INVALID if there are any. */

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "client/open.h"
+#include "programs/cli/archive/place.h"
 #include "programs/common/admin/credentials.h"
 #include "programs/common/exec/connect_command.h"
 #include "programs/common/shell/command.h"
@@ -185,6 +186,11 @@ static enum pawl_error files_identify(struct machine *machine, struct provision 
 {
     const struct file_setup *files = &machine->plan->files;
     struct record *record = &provision->record;
+    const bool has_bucket = files->place == FILES_BUCKET;
+    if (provision->has_record && !provision->is_outdated && record->has_bucket != has_bucket) {
+        record->has_bucket = has_bucket;
+        TRY(provision_store_record(provision));
+    }
     if (!provision->has_record || !file_setup_has_identity(files))
         return PAWL_OK;
 
@@ -202,6 +208,17 @@ static enum pawl_error files_identify(struct machine *machine, struct provision 
     if (record->file_store != 0)
         file_setup_publish_identity(files, record->file_store, &provision->arena);
     return PAWL_OK;
+}
+
+static void archive_note(struct machine *machine, struct provision *provision)
+{
+    const struct config *config = &machine->plan->config;
+    const struct bytes to = value_map_string(config_get(config, "archive"), BYTES_LITERAL("to"));
+    const bool is_relative = to.size > 0 && to.data[0] != '/';
+    place_note(machine->plan->data, to.size > 0 ? texts_format(&provision->arena, "%s%s%.*s",
+                                                               is_relative ? config->directory : "",
+                                                               is_relative ? "/" : "", TEXT_OF(to))
+                                                : NULL);
 }
 
 /* Outside this machine's turn, another node may be down only for the same change. */
@@ -243,6 +260,7 @@ static enum pawl_error cluster_update(struct machine *machine, struct provision 
     if (!machine->is_shared_stored && machine->dev_line == NULL)
         TRY(provision_shared(provision, &machine->rejection));
     machine->is_shared_stored = true;
+    archive_note(machine, provision);
     TRY(files_identify(machine, provision));
     TRY(rules_update(machine, provision));
 

@@ -193,6 +193,11 @@ static const char *json_of(struct provision *provision, struct bytes node)
     return text;
 }
 
+struct periods {
+    uint64_t keep_s;   /* 0: forever */
+    uint64_t failed_s; /* 0: the same as `keep_s`; UINT64_MAX: forever */
+};
+
 /* Returns 0 for null, which means forever. */
 static uint64_t seconds_of(struct bytes node)
 {
@@ -206,49 +211,43 @@ static uint64_t failed_seconds_of(struct bytes node)
     return node.size > 0 && seconds_of(node) == 0 ? UINT64_MAX : seconds_of(node);
 }
 
-static uint64_t keep_seconds_of(struct bytes node)
+/* Takes one of the `rules` that pawl_retention answers. */
+static struct periods periods_of_rule(struct bytes rule)
 {
-    return seconds_of(value_kind_of(node) == VALUE_MAP ? member_of(node, "keep") : node);
+    return (struct periods){seconds_of(member_of(rule, "keepSeconds")),
+                            failed_seconds_of(member_of(rule, "keepFailedSeconds"))};
 }
 
-/* Returns the rule of the handle's whole namespace, or no bytes. */
-static enum pawl_error retention_read(struct provision *provision, struct pawl *pawl,
-                                      struct bytes *rule_out)
+/* Returns false if the whole namespace has no rule. */
+static bool periods_find(struct bytes answer, struct periods *periods_out)
 {
-    struct pawl_answer *answer = NULL;
     struct bytes rule;
-    const enum pawl_error error = pawl_retention(pawl, &answer, &provision->diag);
-    if (error != PAWL_OK) {
-        pawl_answer_free(answer);
-        return error;
-    }
-
-    *rule_out = bytes_of(NULL, 0);
-    EACH_ELEMENT (rule, member_of(answer_take(provision, answer), "rules"))
-        if (value_kind_of(member_of(rule, "definition")) == VALUE_NULL)
-            *rule_out = rule;
-    return PAWL_OK;
+    EACH_ELEMENT (rule, member_of(answer, "rules"))
+        if (value_kind_of(member_of(rule, "definition")) == VALUE_NULL) {
+            *periods_out = periods_of_rule(rule);
+            return true;
+        }
+    return false;
 }
 
-/* Setting a rule makes the cluster revisit its finished workflows, so an equal one is skipped. */
-static enum pawl_error retention_apply(struct provision *provision, struct pawl *pawl,
-                                       struct bytes node)
+/* Returns the rule that the cluster has after the setting has replaced `stored`. */
+static struct periods periods_of_file(struct bytes node, struct periods stored)
 {
-    struct pawl_retention wanted = {.size = sizeof wanted,
-                                    .keep_s = keep_seconds_of(node),
-                                    .keep_failed_s = failed_seconds_of(member_of(node, "failed"))};
-    struct bytes rule;
-    TRY(retention_read(provision, pawl, &rule));
+    struct periods wanted = {
+        seconds_of(value_kind_of(node) == VALUE_MAP ? member_of(node, "keep") : node),
+        failed_seconds_of(member_of(node, "failed"))};
+    if (wanted.failed_s == 0 && wanted.keep_s != 0 && stored.failed_s >= wanted.keep_s)
+        wanted.failed_s = stored.failed_s;
+    return wanted;
+}
 
-    if (rule.size > 0) {
-        const uint64_t failed_s = failed_seconds_of(member_of(rule, "keepFailedSeconds"));
-        if (wanted.keep_failed_s == 0 && wanted.keep_s != 0 && failed_s >= wanted.keep_s)
-            wanted.keep_failed_s = failed_s;
-        if (wanted.keep_failed_s == failed_s &&
-            wanted.keep_s == seconds_of(member_of(rule, "keepSeconds")))
-            return PAWL_OK;
-    }
-    return pawl_retention_set(pawl, &wanted, NULL, &provision->diag);
+/* Digests are stored, so this function must never change. */
+static uint64_t periods_digest(struct periods periods)
+{
+    uint8_t both[16];
+    be64_put(both, periods.keep_s);
+    be64_put(both + 8, periods.failed_s);
+    return record_digest(bytes_of(both, sizeof both));
 }
 
 struct rule {
@@ -275,8 +274,9 @@ static void rule_add(struct provision *provision, struct rules *rules, struct ru
     if (rule.node.size == 0)
         return;
 
-    rule.digests = (struct recorded_rule){rule_key(provision, &rule), record_digest(rule.node),
-                                          provision->record.revision};
+    rule.digests = (struct recorded_rule){.key = rule_key(provision, &rule),
+                                          .value = record_digest(rule.node),
+                                          .revision = provision->record.revision};
     memory_require(
         ARENA_RESERVE(&provision->arena, &rules->at, &rules->capacity, rules->count + 1));
     rules->at[rules->count++] = rule;
@@ -306,13 +306,68 @@ static struct rules rules_list(struct provision *provision)
     return rules;
 }
 
-static enum pawl_error rule_send(struct provision *provision, struct pawl *pawl,
-                                 const struct rule *rule)
+/* Returns the rules of the handle's namespace, or of all, as the cluster answers them. */
+static enum pawl_error retention_read(struct provision *provision, struct pawl *pawl,
+                                      struct bytes *answer_out)
+{
+    struct pawl_answer *answer = NULL;
+    const enum pawl_error error = pawl_retention(pawl, &answer, &provision->diag);
+    if (error != PAWL_OK) {
+        pawl_answer_free(answer);
+        return error;
+    }
+
+    *answer_out = answer_take(provision, answer);
+    return PAWL_OK;
+}
+
+/* Setting a rule makes the cluster revisit its finished workflows, so an equal one is skipped. A
+ * rule that is `is_recorded` only gets its digest, because a command may have replaced it. */
+static enum pawl_error retention_apply(struct provision *provision, struct pawl *pawl,
+                                       struct rule *rule, bool is_recorded)
+{
+    struct bytes answer;
+    struct periods stored = {};
+    TRY(retention_read(provision, pawl, &answer));
+    const bool exists = periods_find(answer, &stored);
+
+    const struct periods wanted = periods_of_file(rule->node, stored);
+    rule->digests.periods = periods_digest(wanted);
+    if (is_recorded || (exists && periods_digest(stored) == rule->digests.periods))
+        return PAWL_OK;
+
+    const struct pawl_retention request = {
+        .size = sizeof request, .keep_s = wanted.keep_s, .keep_failed_s = wanted.failed_s};
+    return pawl_retention_set(pawl, &request, NULL, &provision->diag);
+}
+
+/* The rules are suspended despite a conflict, because a deletion cannot be reversed. */
+static enum pawl_error archiving_apply(struct provision *provision, struct pawl *pawl,
+                                       const struct rule *rule)
+{
+    struct bytes answer, stored;
+    TRY(retention_suspend_ask(pawl, rule->space, true, NULL, &provision->diag));
+    TRY(retention_read(provision, pawl, &answer));
+
+    EACH_ELEMENT (stored, member_of(answer, "rules")) {
+        const struct bytes definition = value_map_string(stored, BYTES_LITERAL("definition"));
+        const uint64_t keep_s = periods_of_rule(stored).keep_s;
+        if (definition.size > 0 && keep_s != 0 && keep_s * 1000 < config_duration_ms(rule->node))
+            return diag_fail(&provision->diag, PAWL_E_CONFLICT,
+                             "archiving suspends the shorter retention of '%.*s'; unset that rule, "
+                             "or remove 'archiveAfter' and resume retention; then reload",
+                             TEXT_OF(definition));
+    }
+    return PAWL_OK;
+}
+
+static enum pawl_error rule_send(struct provision *provision, struct pawl *pawl, struct rule *rule,
+                                 bool is_recorded)
 {
     if (rule->kind == RULE_RETENTION)
-        return retention_apply(provision, pawl, rule->node);
+        return retention_apply(provision, pawl, rule, is_recorded);
     if (rule->kind == RULE_ARCHIVE)
-        return retention_suspend_ask(pawl, rule->space, true, NULL, &provision->diag);
+        return archiving_apply(provision, pawl, rule);
 
     const char *json = json_of(provision, rule->node);
     const struct pawl_quota quota = {.size = sizeof quota, .quota_json = json};
@@ -332,7 +387,8 @@ static enum pawl_error rules_send(struct provision *provision, struct rules *rul
     for (size_t i = 0; i < rules->count && error == PAWL_OK; i++) {
         struct rule *rule = &rules->at[i];
         const struct recorded_rule *last = record_find_rule(&provision->record, rule->digests.key);
-        if (last != NULL && last->value == rule->digests.value)
+        const bool is_recorded = last != NULL && last->value == rule->digests.value;
+        if (is_recorded && (rule->kind != RULE_RETENTION || last->periods != 0))
             continue;
         if (rule->kind == RULE_RETENTION && rule->space == unprotected)
             continue;
@@ -342,7 +398,7 @@ static enum pawl_error rules_send(struct provision *provision, struct rules *rul
             options.namespace_name = rule->space;
             TRY(handle_open_raw(&options, &pawl, &provision->diag));
         }
-        error = rule_send(provision, pawl, rule);
+        error = rule_send(provision, pawl, rule, is_recorded);
         rule->is_set = error == PAWL_OK;
         if (rule->kind == RULE_ARCHIVE && !rule->is_set)
             unprotected = rule->space;
@@ -361,32 +417,93 @@ static bool is_omitted(const struct provision *provision, const struct rules *ru
     return record_find_rule(&provision->record, key) != NULL;
 }
 
-/* Other rules stay when the file omits them. A suspension must not, or the runs would pile up. */
-static enum pawl_error suspensions_end(struct provision *provision, const struct rules *rules)
+/* Removes the rule of a whole namespace if its line has left the file, unless a command has
+ * replaced it. Without a digest it leaves too, because that deletes no run. */
+static enum pawl_error retention_remove(struct provision *provision, const struct rules *rules,
+                                        struct bytes stored, bool *is_removed_out)
 {
-    struct pawl_answer *answer = NULL;
-    struct bytes name;
+    const struct rule rule = {
+        .kind = RULE_RETENTION,
+        .space = config_text(&provision->plan->config, member_of(stored, "namespace")),
+        .type = ""};
+    const uint64_t key = rule_key(provision, &rule);
+    *is_removed_out = false;
+    if (value_map_string(stored, BYTES_LITERAL("definition")).size > 0 ||
+        !is_omitted(provision, rules, key))
+        return PAWL_OK;
+
+    const uint64_t digest = record_find_rule(&provision->record, key)->periods;
+    if (digest != 0 && digest != periods_digest(periods_of_rule(stored)))
+        return PAWL_OK;
+
+    const struct pawl_retention removal = {.size = sizeof removal, .is_removed = true};
+    struct pawl_options options = provision->options;
+    struct pawl *pawl = NULL;
+    options.namespace_name = rule.space;
+    TRY(handle_open_raw(&options, &pawl, &provision->diag));
+    const enum pawl_error error = pawl_retention_set(pawl, &removal, NULL, &provision->diag);
+    pawl_close(pawl);
+    TRY(error);
+
+    log_print("info", "the retention of %s has left the file, and is removed", rule.space);
+    *is_removed_out = true;
+    return PAWL_OK;
+}
+
+/* A rule would delete the runs that were waiting for the archive. While there is one, the
+ * suspension stays in the record, under a value that no file has. */
+static enum pawl_error suspension_end(struct provision *provision, struct rules *rules,
+                                      const char *space, bool has_deleting_rule)
+{
+    enum { NO_LINE = 2 }; /* digests are odd */
+    struct rule rule = {.kind = RULE_ARCHIVE, .space = space, .type = ""};
+    const uint64_t key = rule_key(provision, &rule);
+    if (!is_omitted(provision, rules, key))
+        return PAWL_OK;
+    if (!has_deleting_rule) {
+        TRY(retention_suspend_ask(provision->admin, space, false, NULL, &provision->diag));
+        log_print("info", "%s is no longer archived, so its finished workflows stay", space);
+        return PAWL_OK;
+    }
+
+    const uint64_t revision = provision->record.revision;
+    rule.digests = (struct recorded_rule){.key = key, .value = NO_LINE, .revision = revision};
+    rule.is_set = record_find_rule(&provision->record, key)->revision != revision;
+    if (rule.is_set)
+        log_print("warn",
+                  "%s is no longer archived, and its retention stays suspended; to delete the "
+                  "workflows that were not archived, run pawl retention resume -n %s",
+                  space, space);
+    memory_require(
+        ARENA_RESERVE(&provision->arena, &rules->at, &rules->capacity, rules->count + 1));
+    rules->at[rules->count++] = rule;
+    return PAWL_OK;
+}
+
+/* Quotas and limits stay when the file omits them. */
+static enum pawl_error omitted_rules_remove(struct provision *provision, struct rules *rules)
+{
+    struct config *config = &provision->plan->config;
+    struct texts deleting = {}; /* the namespaces in which a rule can delete */
+    struct bytes answer, element;
     bool is_any_omitted = false;
     for (size_t i = 0; i < provision->record.rule_count; i++)
         is_any_omitted |= is_omitted(provision, rules, provision->record.rules[i].key);
     if (!is_any_omitted)
         return PAWL_OK;
 
-    const enum pawl_error error = pawl_retention(provision->admin, &answer, &provision->diag);
-    if (error != PAWL_OK) {
-        pawl_answer_free(answer);
-        return error;
+    TRY(retention_read(provision, provision->admin, &answer));
+    EACH_ELEMENT (element, member_of(answer, "rules")) {
+        bool is_removed;
+        TRY(retention_remove(provision, rules, element, &is_removed));
+        if (!is_removed && periods_of_rule(element).keep_s != 0)
+            texts_append(&provision->arena, &deleting,
+                         config_text(config, member_of(element, "namespace")));
     }
 
-    EACH_ELEMENT (name, member_of(answer_take(provision, answer), "suspended")) {
-        const struct rule rule = {
-            .kind = RULE_ARCHIVE, .space = config_text(&provision->plan->config, name), .type = ""};
-        if (!is_omitted(provision, rules, rule_key(provision, &rule)))
-            continue;
-
-        TRY(retention_suspend_ask(provision->admin, rule.space, false, NULL, &provision->diag));
-        log_print("warn", "%s is no longer archived, so its retention rules apply again",
-                  rule.space);
+    EACH_ELEMENT (element, member_of(answer, "suspended")) {
+        const char *space = config_text(config, element);
+        TRY(suspension_end(provision, rules, space, texts_contain(&deleting, space)));
     }
     return PAWL_OK;
 }
@@ -471,7 +588,7 @@ enum pawl_error provision_rules(struct provision *provision, struct pawl_diag *r
     if (provision->is_outdated)
         return PAWL_OK;
     TRY(rules_send(provision, &rules, rejection_out));
-    TRY(suspensions_end(provision, &rules));
+    TRY(omitted_rules_remove(provision, &rules));
 
     /* Each conflict means that another machine has finished, so this ends. */
     while (provision->has_record) {

@@ -32,7 +32,8 @@ MUST_USE enum pawl_error provision_store_record(struct provision *provision);
 MUST_USE enum pawl_error provision_shared(struct provision *provision,
                                           struct pawl_diag *rejection_out);
 /* Sets the rules that the file names, except those that a file has last set to the same value; so
- * an operator's change stays. An outdated file sets none. A rejected rule stops no other. */
+ * an operator's change stays. An outdated file sets none. A rejected rule stops no other.
+ * A namespace's retention leaves with its line. */
 MUST_USE enum pawl_error provision_rules(struct provision *provision,
                                          struct pawl_diag *rejection_out);
 

@@ -30,7 +30,8 @@ void record_read(struct bytes answer, struct arena *arena, struct record *record
                               .turn_until_ms = number_of(member_of(value, "turnUntil")),
                               .broken_part = number_of(member_of(value, "brokenPart")),
                               .broken_revision = number_of(member_of(value, "brokenBy")),
-                              .file_store = number_of(member_of(value, "files"))};
+                              .file_store = number_of(member_of(value, "files")),
+                              .has_bucket = value_map_is_true(value, BYTES_LITERAL("bucket"))};
 
     EACH_ELEMENT (element, member_of(value, "former"))
         if (former_count < FORMER_REVISIONS_MAX)
@@ -45,12 +46,14 @@ void record_read(struct bytes answer, struct arena *arena, struct record *record
     EACH_ELEMENT (element, rules)
         record->rules[record->rule_count++] = (struct recorded_rule){
             number_of(member_of(element, "key")), number_of(member_of(element, "is")),
-            number_of(member_of(element, "by"))};
+            number_of(member_of(element, "by")), number_of(member_of(element, "periods"))};
 }
 
 void record_write(const struct record *record, struct buffer *out)
 {
-    pack_map(out, 9);
+    pack_map(out, 10);
+    pack_text(out, "bucket");
+    pack_bool(out, record->has_bucket);
     pack_pair_unsigned(out, "files", record->file_store);
     pack_pair_unsigned(out, "revision", record->revision);
     pack_pair_unsigned(out, "turn", record->turn_holder);
@@ -74,10 +77,11 @@ void record_write(const struct record *record, struct buffer *out)
     pack_text(out, "rules");
     pack_array(out, (uint32_t)record->rule_count);
     for (size_t i = 0; i < record->rule_count; i++) {
-        pack_map(out, 3);
+        pack_map(out, 4);
         pack_pair_unsigned(out, "key", record->rules[i].key);
         pack_pair_unsigned(out, "is", record->rules[i].value);
         pack_pair_unsigned(out, "by", record->rules[i].revision);
+        pack_pair_unsigned(out, "periods", record->rules[i].periods);
     }
     memory_require(!out->is_failed);
 }

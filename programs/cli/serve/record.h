@@ -13,6 +13,7 @@ enum { FORMER_REVISIONS_MAX = 64, RECORDED_MACHINES_MAX = 32 };
 struct recorded_rule {
     uint64_t key, value; /* digests of what the rule governs, and of what the file says */
     uint64_t revision;
+    uint64_t periods; /* of retention: a digest of the stored rule; 0: set by 0.8.0 */
 };
 
 /* Digests are never 0, so 0 stands for none. */
@@ -29,6 +30,7 @@ struct record {
     uint64_t turn_until_ms;                /* by its wall clock */
     uint64_t broken_part, broken_revision; /* with which that machine keeps its turn */
     uint64_t file_store; /* the random identity of the store that the machines share */
+    bool has_bucket;     /* that store is one, which a backup from elsewhere must know */
 };
 
 /* Digests are stored, so this function must never change. */

@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "programs/cli/archive/deletion.h"
 #include "programs/cli/batch/deleted_files.h"
 #include "programs/cli/batch/evaluate.h"
 #include "programs/cli/batch/list_file.h"
-#include "programs/cli/batch/unmatched.h"
+#include "programs/cli/erasure/of_archive.h"
+#include "programs/cli/erasure/of_cluster.h"
 #include "programs/cli/repair/repair_flags.h"
 #include "programs/cli/workflow/children.h"
 #include "programs/cli/workflow/commands.h"
@@ -18,6 +18,7 @@
 #include "programs/common/shell/session.h"
 #include "proto/base/limits.h"
 #include "proto/messages/client_messages.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/value/value.h"
 #include "workflow/definition/read/node.h"
 
@@ -91,7 +92,7 @@ static void batch_print(struct bytes answer)
         printf("%llu skipped: they no longer matched, or finish with their parent workflow\n",
                (unsigned long long)number_of(batch, "passed"));
     if (value_map_is_true(batch, BYTES_LITERAL("archiveNotSearched")))
-        puts("the namespace's archive was not searched");
+        puts("the batch does not change the namespace's archive");
     refusals_print(batch);
     deleted_children_print(batch);
 }
@@ -182,7 +183,7 @@ static enum pawl_error count(struct session *session, const char *query, uint64_
     return PAWL_OK;
 }
 
-/* Only a warning, so a cluster that cannot count such runs gives none. */
+/* For a cluster whose batches still delete such runs. No warning if it cannot count them. */
 static void unsettled_warn(const struct session *of_batch, const char *query)
 {
     struct arguments arguments = *of_batch->arguments;
@@ -243,10 +244,12 @@ static void begun(struct bytes batch)
 {
     const struct bytes id = value_map_string(batch, BYTES_LITERAL("batch"));
     title_print(batch);
-    if (bytes_equal(value_map_string(batch, BYTES_LITERAL("verb")), BYTES_LITERAL("delete")) &&
-        !value_map_is_true(batch, BYTES_LITERAL("children")))
-        puts("without --children, child workflows remain unless they match the query");
     printf("progress: pawl batch show %.*s\n", (int)id.size, (const char *)id.data);
+}
+
+static bool is_deletion(const struct arguments *arguments)
+{
+    return strcmp(arguments->command->verb, "delete") == 0;
 }
 
 /* Waits for the batch of the session's answer, and prints it as `batch show` does. */
@@ -280,12 +283,19 @@ static enum exit_code end_await(struct session *session)
         (void)node_element_next(&batches, &batch);
     }
 
-    const bool is_whole =
-        number_of(batch, "refused") == 0 &&
-        bytes_equal(value_map_string(batch, BYTES_LITERAL("state")), BYTES_LITERAL("done"));
+    /* A deletion waits by itself, and its JSON is then that of a command that does not wait. */
+    const struct arguments *arguments = session->arguments;
     session->schema = API_BatchList;
-    const enum exit_code code = session_answered(session, PAWL_OK, batch_print);
-    return is_whole ? code : exit_code_of(PAWL_E_CONFLICT);
+    if (wants_json(arguments) && arguments->values[OPTION_WAIT] == NULL)
+        answer_json_print(arguments, API_Batch, batch);
+    else
+        (void)session_answered(session, PAWL_OK, batch_print);
+
+    if (!bytes_equal(value_map_string(batch, BYTES_LITERAL("state")), BYTES_LITERAL("done")))
+        return EXIT_CONFLICT;
+    if (is_deletion(arguments))
+        return erasure_check_after_batch(session, batch);
+    return number_of(batch, "refused") == 0 ? EXIT_OK : EXIT_CONFLICT;
 }
 
 /* A search can count neither a list nor expiring deadlines, so those are evaluated. */
@@ -302,6 +312,20 @@ static enum exit_code list_preview(struct session *session, const struct pawl_ba
     return EXIT_USAGE;
 }
 
+static enum exit_code deletion_prepare(const struct session *session,
+                                       const struct pawl_batch *batch, bool is_preview)
+{
+    const char *query = batch->id_count + batch->key_count == 0 ? batch->query : NULL;
+    if (query != NULL && !wants_json(session->arguments) &&
+        session_cluster_version(session) < LEVEL_WHOLE_ERASURES)
+        unsettled_warn(session, query);
+    if (!is_preview)
+        return erasure_check_before_batch(session);
+
+    erasure_warn(session, query);
+    return EXIT_OK;
+}
+
 static enum exit_code begin(struct session *session, struct pawl_batch *batch)
 {
     const struct arguments *arguments = session->arguments;
@@ -312,16 +336,14 @@ static enum exit_code begin(struct session *session, struct pawl_batch *batch)
               stderr);
     if (arguments->values[OPTION_EVALUATE] != NULL)
         return batch_evaluate(session, batch);
-    if (strcmp(arguments->command->verb, "delete") == 0 &&
-        batch->id_count + batch->key_count == 0 && !wants_json(arguments))
-        unsettled_warn(session, batch->query);
-    if (strcmp(arguments->command->verb, "delete") == 0 && batch->id_count + batch->key_count == 0)
-        unmatched_warn(session, batch->query);
-    if (strcmp(arguments->command->verb, "delete") == 0)
-        archive_warn_not_searched(session);
+    const bool is_preview = is_dry || arguments->values[OPTION_YES] == NULL;
+    const enum exit_code code =
+        is_deletion(arguments) ? deletion_prepare(session, batch, is_preview) : EXIT_OK;
+    if (code != EXIT_OK)
+        return code;
     const bool needs_evaluation =
         batch->id_count + batch->key_count > 0 || arguments->values[OPTION_RENEW_DEADLINES] != NULL;
-    if (is_dry || arguments->values[OPTION_YES] == NULL)
+    if (is_preview)
         return needs_evaluation ? list_preview(session, batch, is_dry)
                                 : preview(session, batch->query, is_dry);
     batch->by = asker_name(by);
@@ -335,7 +357,8 @@ static enum exit_code begin(struct session *session, struct pawl_batch *batch)
         arguments->values[OPTION_RENEW_COMPENSATIONS] == NULL && !wants_json(arguments))
         fputs("without --renew-compensations, pending compensations keep their arguments\n",
               stderr);
-    if (error == PAWL_OK && arguments->values[OPTION_WAIT] != NULL)
+    const bool must_finish = is_deletion(arguments) && arguments->values[OPTION_ONLY_THESE] == NULL;
+    if (error == PAWL_OK && (must_finish || arguments->values[OPTION_WAIT] != NULL))
         return end_await(session);
     if (error == PAWL_OK || pawl_error_outcome(error) != PAWL_OUTCOME_UNKNOWN)
         return session_answered(session, error, begun);

@@ -2,8 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "programs/cli/archive/deletion.h"
 #include "programs/cli/batch/deleted_files.h"
+#include "programs/cli/erasure/of_cluster.h"
 #include "programs/cli/repair/consequence_view.h"
 #include "programs/cli/repair/outcomes.h"
 #include "programs/cli/repair/repair_flags.h"
@@ -480,42 +480,40 @@ static enum exit_code operate(struct session *session, const struct pawl_target 
     return code;
 }
 
-/* Its id means the newest run alone: who deletes for somebody's privacy has to know of others. */
-static void earlier_tell(struct session *session, const char *id)
+/* Any error of the dry run is left to the deletion itself. */
+static enum exit_code deletion_check(const struct session *session,
+                                     const struct pawl_target *target)
 {
-    char query[256];
-    struct pawl_answer *answer;
-    struct bytes runs, run;
-    struct value_head head;
-    size_t size;
-    const int length = snprintf(query, sizeof query, "@workflowId = \"%s\"", id);
-    if (length < 0 || (size_t)length >= sizeof query || strpbrk(id, "\"\\*") != NULL)
-        return;
-    const struct pawl_list list = {.size = sizeof list, .query = query};
-    if (pawl_list(session->pawl, &list, &answer, &session->diag) != PAWL_OK)
-        return;
-    const void *data = pawl_answer_msgpack(answer, &size);
-    if (value_map_get(bytes_of(data, size), BYTES_LITERAL("instances"), &runs)) {
-        struct value_cursor cursor = value_cursor_of(runs);
-        uint32_t left = value_next(&cursor, &head) == PAWL_OK ? head.count : 0;
-        while (left-- > 0 && value_take(&cursor, &run) == PAWL_OK) {
-            const struct bytes name = value_map_string(run, BYTES_LITERAL("run"));
-            printf("an earlier run of this ID remains; to delete it: pawl wf delete %.*s\n",
-                   (int)name.size, (const char *)name.data);
-        }
+    const struct pawl_control control = {.size = sizeof control,
+                                         .act = delete_operation(session->arguments),
+                                         .workflow_id = target->workflow_id,
+                                         .run = target->run,
+                                         .is_dry_run = true};
+    struct pawl_answer *answer = NULL;
+    struct bytes preview;
+    enum exit_code code = EXIT_OK;
+    if (pawl_control(session->pawl, &control, &answer, NULL) == PAWL_OK) {
+        preview.data = pawl_answer_msgpack(answer, &preview.size);
+        code = erasure_check_before_run(session, preview);
     }
     pawl_answer_free(answer);
+    return code;
 }
 
 static enum exit_code delete_it(struct session *session, const struct pawl_target *target)
 {
-    const struct arguments *arguments = session->arguments;
-    archive_warn_not_searched(session);
-    const enum exit_code code = operate(session, target);
-    if (code == EXIT_OK && target->workflow_id != NULL && !wants_json(arguments) &&
-        arguments->values[OPTION_DRY_RUN] == NULL)
-        earlier_tell(session, target->workflow_id);
-    return code;
+    const bool is_dry = session->arguments->values[OPTION_DRY_RUN] != NULL;
+    const bool checks = !is_dry && session->arguments->values[OPTION_ONLY_THESE] == NULL;
+    enum exit_code code = checks ? deletion_check(session, target) : EXIT_OK;
+    if (code == EXIT_OK)
+        code = operate(session, target);
+
+    if (code == EXIT_NOT_FOUND || (code == EXIT_OK && is_dry))
+        erasure_warn(session, NULL);
+    if (code != EXIT_OK || !checks)
+        return code;
+    return erasure_check_after_run(session, target->workflow_id,
+                                   value_map_string(session_value(session), BYTES_LITERAL("run")));
 }
 
 enum exit_code workflow_control(const struct arguments *arguments)

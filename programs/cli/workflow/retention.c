@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "client/lib/receipts.h"
+#include "programs/cli/serve/config.h"
 #include "programs/cli/workflow/commands.h"
 #include "programs/common/shell/session.h"
-#include "programs/common/shell/settings.h"
 #include "proto/value/value.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/time/duration.h"
@@ -23,6 +23,7 @@ static enum pawl_error keep_read(const char *text, uint64_t *seconds_out, struct
     *seconds_out = 0;
     if (strcmp(text, "forever") == 0 || strcmp(text, "forever") == 0)
         return PAWL_OK;
+    TRY(config_period_check(bytes_string(text), diag));
     const char *problem = duration_parse(bytes_string(text), &us);
     if (problem != NULL || us <= 0)
         return diag_fail(diag, PAWL_E_INVALID, "\"%s\" is %s; write 12h, 30d or forever", text,
@@ -106,43 +107,6 @@ static void rules_print(struct bytes answer)
         puts("(the rules are still being applied to workflows that finished earlier)");
 }
 
-/* Appends a map with the option --failed, if the definition's present rule has it. */
-static enum pawl_error failed_period_read(struct session *session, const char *definition,
-                                          struct buffer *out)
-{
-    TRY(pawl_retention(session->pawl, &session->answer, NULL));
-    struct node_elements rules =
-        node_elements_of(value_map_part(session_value(session), BYTES_LITERAL("rules")));
-    for (struct bytes rule, seconds; node_element_next(&rules, &rule);) {
-        const struct bytes space = value_map_string(rule, BYTES_LITERAL("namespace"));
-        if ((space.size == 0 || bytes_equal(space, bytes_string(pawl_namespace(session->pawl)))) &&
-            bytes_equal(value_map_string(rule, BYTES_LITERAL("definition")),
-                        bytes_string(definition)) &&
-            value_map_get(rule, BYTES_LITERAL("keepFailedSeconds"), &seconds)) {
-            pack_map(out, 1);
-            pack_text(out, "--failed");
-            keep_pack(seconds, out);
-        }
-    }
-    return PAWL_OK;
-}
-
-static enum pawl_error rule_set(struct session *session, const struct pawl_retention *rule)
-{
-    struct buffer omitted = {0};
-    enum pawl_error read_error = PAWL_OK;
-    if (!rule->is_removed && rule->keep_failed_s == 0)
-        read_error = failed_period_read(session, rule->definition, &omitted);
-    session_answer_take(session, NULL);
-
-    const enum pawl_error error =
-        pawl_retention_set(session->pawl, rule, &session->answer, &session->diag);
-    if (error == PAWL_OK)
-        settings_removed_warn(read_error, buffer_bytes(&omitted), value_empty_map);
-    buffer_done(&omitted);
-    return error;
-}
-
 static enum exit_code change(const struct arguments *arguments, const char *keep, bool is_removed)
 {
     struct session session;
@@ -158,7 +122,7 @@ static enum exit_code change(const struct arguments *arguments, const char *keep
         rule.keep_failed_s = rule.keep_failed_s != 0 ? rule.keep_failed_s : UINT64_MAX;
     }
     if (error == PAWL_OK)
-        error = rule_set(&session, &rule);
+        error = pawl_retention_set(session.pawl, &rule, &session.answer, &session.diag);
     code = session_answered(&session, error, rules_print);
     session_close(&session);
     return code;

@@ -24,8 +24,9 @@
                 "PATH is - for standard output. Without PATH, the file gets the name in its\n"     \
                 "reference, and replaces no other file.\n\n" FILE_STORE_DETAILS}
 #define FILE_RM_COMMAND(function)                                                                  \
-    {"file", "rm", "REFERENCE", "Delete a stored file, even if runs mention it",                   \
-     "pawl file rm -", WORDS(1, 1), .run = (function),                                             \
+    {"file", "rm", "REFERENCE...", "Delete stored files that nothing mentions",                    \
+     "pawl file rm -", WORDS(1, SIZE_MAX), .run = (function),                                      \
+     OPTIONS(OPT(FORCE, "Do not search the cluster, and delete a mentioned file too")),            \
      .details = FILE_REFERENCE_DETAILS "\n" FILE_STORE_DETAILS}
 /* clang-format on */
 

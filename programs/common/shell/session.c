@@ -241,6 +241,19 @@ enum exit_code session_missed(struct session *session)
     return session_missed_or(session, NULL);
 }
 
+uint32_t session_cluster_version(const struct session *session)
+{
+    struct pawl_answer *answer = NULL;
+    struct bytes status;
+    int64_t version = 0;
+    if (pawl_status(session->pawl, &answer, NULL) == PAWL_OK) {
+        status.data = pawl_answer_msgpack(answer, &status.size);
+        (void)value_integer(value_map_part(status, BYTES_LITERAL("clusterVersion")), &version);
+    }
+    pawl_answer_free(answer);
+    return (uint32_t)version;
+}
+
 struct bytes session_value(const struct session *session)
 {
     size_t size;

@@ -42,6 +42,8 @@ const char *asker_name(char text_out[NAME_BYTES_MAX]);
 /* Whoever follows something waits for what passes by itself, unless --timeout says for how long:
  * then true, and a while has passed. */
 bool session_waits(const struct session *session, enum pawl_error error);
+/* Asks the contacted node for the cluster version. Returns 0 if it does not answer. */
+uint32_t session_cluster_version(const struct session *session);
 /* The value of the answer. */
 struct bytes session_value(const struct session *session);
 

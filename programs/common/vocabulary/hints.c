@@ -11,7 +11,7 @@ static const char token[] = "pawl cluster token create prints a new join token";
 static const char join[] = "add a node with pawl cluster join TOKEN, or use pawl cluster voters N";
 static const char status[] = "run pawl cluster status";
 static const char resume[] = "pawl limit resume TYPE [KEY] ends the pause";
-static const char resume_cluster[] = "pawl cluster resume ends the pause";
+static const char resume_cluster[] = "pawl cluster resume shows what can repeat";
 static const char connector[] = "start one with pawl connect TYPE -n NAMESPACE";
 
 /* The first row applies that has the reason and, if the row names one, the value. */

@@ -7,12 +7,15 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "client/open.h"
 #include "programs/common/draft/file_draft.h"
 #include "programs/common/files/upkeep.h"
 #include "programs/common/shell/session.h"
+#include "programs/connect/store/mentions.h"
 #include "programs/connect/store/remote.h"
 #include "programs/connect/stream/media_type.h"
 #include "proto/text/json.h"
+#include "runtime/clock.h"
 #include "runtime/file.h"
 
 enum { CHUNK_BYTES = 256 << 10, REFERENCE_BYTES_MAX = 64 << 10 };
@@ -141,9 +144,9 @@ enum exit_code file_put_run(const struct arguments *arguments)
 
 /* ---- get and rm ---- */
 
-static enum pawl_error reference_read(struct job *job)
+static enum pawl_error reference_read(struct job *job, const char *word)
 {
-    struct bytes text = bytes_string(job->arguments->words[0]), inner;
+    struct bytes text = bytes_string(word), inner;
     struct buffer input = {0}, value = {0};
     enum pawl_error error = PAWL_OK;
     if (bytes_equal(text, BYTES_LITERAL("-"))) {
@@ -213,7 +216,7 @@ static enum pawl_error target_open(struct job *job, const char *path, bool is_gi
 static enum pawl_error get(struct job *job)
 {
     const bool is_given = job->arguments->word_count > 1;
-    TRY(reference_read(job));
+    TRY(reference_read(job, job->arguments->words[0]));
     const char *path = is_given ? job->arguments->words[1] : job->reference.name;
     const bool is_output = is_given && strcmp(path, "-") == 0;
 
@@ -243,11 +246,108 @@ enum exit_code file_get_run(const struct arguments *arguments)
     return job_run(arguments, get);
 }
 
+/* A caller that cannot read every namespace vouches only for that of the files. */
+static enum pawl_error cluster_search(struct job *job, struct pawl *pawl, const char *space,
+                                      struct sweep *sweep)
+{
+    struct pawl_answer *answer = NULL;
+    struct bytes status = {NULL, 0};
+    enum pawl_error error = pawl_status(pawl, &answer, &job->diag);
+    if (error == PAWL_OK)
+        status.data = pawl_answer_msgpack(answer, &status.size);
+    const bool is_paused = value_map_is_true(status, BYTES_LITERAL("paused"));
+    pawl_answer_free(answer);
+    TRY(error);
+
+    error = mentions_read_now(pawl, "", is_paused, sweep, &job->diag);
+    if (error == PAWL_E_FORBIDDEN && space != NULL)
+        error = mentions_read_now(pawl, space, is_paused, sweep, &job->diag);
+    return error;
+}
+
+static enum pawl_error mentions_find(struct job *job, const struct file_reference *files,
+                                     size_t count, struct sweep *sweep)
+{
+    const char *space = files[0].space;
+    char path[ACCESS_PATH_BYTES];
+    struct pawl_options options;
+    struct pawl *pawl = NULL;
+    for (size_t i = 0; i < count; i++) {
+        sweep_add(sweep, bytes_string(files[i].id), 0);
+        if (strcmp(files[i].space, files[0].space) != 0)
+            space = NULL;
+    }
+    if (sweep->has_failed)
+        return PAWL_E_NO_MEMORY;
+
+    enum pawl_error error = session_options(job->arguments, path, &options, &job->diag);
+    options.timeout_ms = option_number(job->arguments, OPTION_TIMEOUT);
+    if (error == PAWL_OK)
+        error = handle_open_raw(&options, &pawl, &job->diag);
+    if (error == PAWL_OK)
+        error = cluster_search(job, pawl, space, sweep);
+    pawl_close(pawl);
+    if (error == PAWL_OK)
+        return PAWL_OK;
+
+    const struct pawl_diag why = job->diag;
+    return diag_fail(&job->diag, error == PAWL_E_NOT_FOUND ? PAWL_E_INVALID : error,
+                     "cannot tell whether a run needs the file: %s; nothing was deleted; connect "
+                     "with the permission read, or pass --force",
+                     why.text);
+}
+
+/* A file that must stay, or is gone already, does not stop the others. */
+static enum pawl_error files_erase(struct job *job, const struct file_reference *files,
+                                   size_t count, struct sweep *sweep)
+{
+    enum pawl_error result = PAWL_OK;
+    for (const struct file_reference *file = files; file < files + count; file++) {
+        struct pawl_diag why = {0};
+        enum pawl_error error = PAWL_E_CONFLICT;
+        if (sweep_has_seen(sweep, file->id))
+            (void)diag_fail(&why, error,
+                            "%s/%s stays, because a run, an event, a schedule or a definition "
+                            "mentions it; --force deletes it for all of them",
+                            file->space, file->id);
+        else
+            error = job->store != NULL ? file_store_erase(job->store, file, &why)
+                                       : remote_erase(file, &why);
+        if (error == PAWL_OK)
+            continue;
+
+        if (result != PAWL_OK && !wants_json(job->arguments))
+            (void)error_print(job->arguments, result, job->diag.text, NULL);
+        job->diag = why;
+        result = error;
+        if (error != PAWL_E_CONFLICT && error != PAWL_E_NOT_FOUND)
+            break;
+    }
+    return result;
+}
+
 static enum pawl_error erase(struct job *job)
 {
-    TRY(reference_read(job));
-    return job->store != NULL ? file_store_erase(job->store, &job->reference, &job->diag)
-                              : remote_erase(&job->reference, &job->diag);
+    const size_t count = job->arguments->word_count;
+    struct file_reference *files = calloc(count, sizeof *files);
+    struct sweep sweep;
+    if (files == NULL)
+        return PAWL_E_NO_MEMORY;
+    sweep_init(&sweep, "", bytes_of(NULL, 0), clock_wall_ms() / 1000);
+
+    enum pawl_error error = PAWL_OK;
+    for (size_t i = 0; i < count && error == PAWL_OK; i++) {
+        error = reference_read(job, job->arguments->words[i]);
+        files[i] = job->reference;
+    }
+    if (error == PAWL_OK && job->arguments->values[OPTION_FORCE] == NULL)
+        error = mentions_find(job, files, count, &sweep);
+    if (error == PAWL_OK)
+        error = files_erase(job, files, count, &sweep);
+
+    sweep_done(&sweep);
+    free(files);
+    return error;
 }
 
 enum exit_code file_rm_run(const struct arguments *arguments)

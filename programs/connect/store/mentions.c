@@ -184,6 +184,28 @@ static enum pawl_error definitions_read(struct reading *reading)
     return error;
 }
 
+/* ---- schedules ---- */
+
+/* Each future run of a schedule gets its input. */
+static enum pawl_error schedules_read(struct reading *reading)
+{
+    char after[CURSOR_BYTES] = "";
+    enum pawl_error error;
+    do {
+        const struct pawl_list list = {.size = sizeof list,
+                                       .after = after[0] != '\0' ? after : NULL,
+                                       .after_bytes = strlen(after)};
+        struct pawl_answer *answer = NULL;
+        error = pawl_schedule_list(reading->pawl, &list, &answer, reading->diag);
+        if (error == PAWL_OK) {
+            sweeps_see(reading->sweeps, reading->sweep_count, value_of(answer));
+            cursor_take(answer, "next", after);
+        }
+        pawl_answer_free(answer);
+    } while (error == PAWL_OK && after[0] != '\0');
+    return error;
+}
+
 /* ---- events ---- */
 
 /* A run that publishes an event meanwhile has changed, and is read afterwards. */
@@ -237,6 +259,7 @@ static enum pawl_error passes_read(struct reading *reading)
 {
     struct feed_page previous, current, changes;
     TRY(feed_read(reading, "now", &previous));
+    TRY(schedules_read(reading)); /* first, because one may start a run and then be removed */
     TRY(runs_read(reading, NULL));
 
     for (int pass = 1; pass < PASSES_MAX; pass++) {
@@ -271,5 +294,30 @@ enum pawl_error mentions_read(struct pawl *pawl, struct sweep *sweeps, size_t sw
 
     for (size_t i = 0; error != PAWL_OK && i < sweep_count; i++)
         sweep_fail(&sweeps[i]);
+    return error;
+}
+
+static bool always(void)
+{
+    return true;
+}
+
+static enum pawl_error paused_read(struct reading *reading)
+{
+    TRY(schedules_read(reading));
+    TRY(runs_read(reading, NULL));
+    TRY(events_read(reading));
+    return definitions_read(reading);
+}
+
+enum pawl_error mentions_read_now(struct pawl *pawl, const char *space, bool is_paused,
+                                  struct sweep *sweep, struct pawl_diag *diag)
+{
+    const struct pawl_scope scope = {.size = sizeof scope, .namespace_name = space};
+    struct reading reading = {NULL, sweep, 1, always, diag};
+    TRY(pawl_scope(pawl, &scope, &reading.pawl, diag));
+
+    const enum pawl_error error = is_paused ? paused_read(&reading) : passes_read(&reading);
+    pawl_close(reading.pawl);
     return error;
 }

@@ -1,4 +1,4 @@
-/* Shows sweeps everything that the runs, kept events and definitions of the cluster hold. */
+/* Shows sweeps everything that the runs, kept events, schedules and definitions hold. */
 #ifndef PAWL_CONNECT_STORE_MENTIONS_H
 #define PAWL_CONNECT_STORE_MENTIONS_H
 
@@ -15,5 +15,9 @@
  * Fails every sweep after any error, and once `may_continue` returns false. */
 MUST_USE enum pawl_error mentions_read(struct pawl *pawl, struct sweep *sweeps, size_t sweep_count,
                                        bool (*may_continue)(void), struct pawl_diag *diag);
+/* The same for an operator's deletion, in `space`, or in all namespaces if that is "". A paused
+ * cluster has no event feed, and no run in it changes by itself, so it is read once. */
+MUST_USE enum pawl_error mentions_read_now(struct pawl *pawl, const char *space, bool is_paused,
+                                           struct sweep *sweep, struct pawl_diag *diag);
 
 #endif

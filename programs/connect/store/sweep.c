@@ -131,6 +131,14 @@ void sweep_fail(struct sweep *sweep)
     sweep->has_failed = true;
 }
 
+bool sweep_has_seen(struct sweep *sweep, const char *id)
+{
+    files_sort(sweep);
+    const struct swept_file *file =
+        sweep->count > 0 ? bsearch(id, sweep->files, sweep->count, sizeof *file, id_compare) : NULL;
+    return file != NULL && file->is_mentioned;
+}
+
 uint64_t sweep_cutoff_s(const struct sweep *sweep)
 {
     return sweep->started_s - SWEEP_GRACE_S;

@@ -1,7 +1,7 @@
 /* Decides which files of one namespace are no longer needed. Pure.
  *
- * A sweep adds the namespace's files, then sees everything that the runs, kept events and
- * definitions of all namespaces hold. A file is deleted only if all of this is true:
+ * A sweep adds the namespace's files, then sees everything that the runs, kept events,
+ * schedules and definitions of all namespaces hold. A file is deleted only if all of this is true:
  *
  * 1. Neither this sweep nor the previous one, at least a day earlier, saw its ID.
  * 2. It was last stored more than eight days ago.
@@ -48,6 +48,8 @@ void sweeps_see(struct sweep *sweeps, size_t count, struct bytes data);
 MUST_USE enum pawl_error sweeps_see_events(struct sweep *sweeps, size_t count, struct bytes page,
                                            struct pawl_diag *diag);
 void sweep_fail(struct sweep *sweep);
+/* Takes a valid ID, after the last sweeps_see. */
+bool sweep_has_seen(struct sweep *sweep, const char *id);
 
 /* Returns the time up to which a file must have been stored to be deleted. */
 uint64_t sweep_cutoff_s(const struct sweep *sweep);

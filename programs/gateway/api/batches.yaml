@@ -106,6 +106,9 @@ components:
         input: {description: 'With `migrate`, the input of a task that has to start again.'}
         event: {$ref: '#/components/schemas/CloudEvent'}
         children: {type: boolean, description: 'With `delete`, also delete finished children.'}
+        onlyThese:
+          type: boolean
+          description: With `delete`, also delete a workflow whose children remain.
         reason: {type: string, maxLength: 1024, description: The reason to record in the histories.}
         actor: {type: string, maxLength: 128, description: The user on whose behalf you act.}
         ids: &list

@@ -126,8 +126,8 @@ paths:
       tags: [cluster]
       summary: Download a backup of the cluster
       description: >-
-        Streams the file that `pawl backup create` writes. If the backup fails part way, the
-        connection is closed before the last chunk. Check the file with `pawl backup inspect`.
+        Streams the workflows, without the stored files. If the backup fails part way, the
+        connection is closed before the last chunk. Check the file with `pawl backup verify`.
       x-permission: admin
       responses:
         '200':
@@ -329,7 +329,7 @@ components:
       # A gateway cannot reach a new node during its snapshot, so transfers are shown locally.
       x-dropped: [clockUs, resultsWaiting, decisions, refusals, logSyncs, flushes, loads,
                   snapshotBytes, snapshotPercent, snapshotRestarts, backupPercent, lastTerm,
-                  needsLeader, awaitedNode]
+                  needsLeader, awaitedNode, formerClusters]
       properties:
         <<: [*identity, *work, *counters]
         clusterId: *clusterId

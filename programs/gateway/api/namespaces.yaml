@@ -200,7 +200,7 @@ components:
           format: int64
           nullable: true
           minimum: 10000
-          description: 'A longer period for failed runs (default: `keepMs`). Null means forever.'
+          description: 'A longer period for failed runs (default: unchanged). Null means forever.'
       example: {keepMs: 2592000000}
     RetentionRule:
       type: object

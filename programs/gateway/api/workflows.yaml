@@ -355,6 +355,7 @@ components:
       example: {<<: *ids, status: running, existing: false}
     WorkflowSummary:
       type: object
+      x-dropped: [parent]
       required: [namespace, workflowId, run, definition, version, status, startedAt, finishedAt]
       properties:
         <<: &summary

@@ -47,7 +47,7 @@ def large_write_ms(nodes: Cluster) -> float:
 def delete(nodes: Cluster) -> None:
     query, deadline = 'definition = deleted', time.monotonic() + DEADLINE_S
     selection = ('-n', NAMESPACE, '--query', query)
-    nodes.run(PAWL, 'batch', 'delete', *selection, '--rate', '10000/s', '--yes')
+    nodes.run(PAWL, 'batch', 'delete', *selection, '--rate', '10000/s', '--yes', '--only-these')
     while nodes.run_json(PAWL, 'wf', 'count', query, '-n', NAMESPACE, '-o', 'json')['count'] > 0:
         if time.monotonic() > deadline:
             raise BenchError(f'the deletion did not finish within {DEADLINE_S} s')

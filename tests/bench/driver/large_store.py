@@ -191,7 +191,7 @@ class Store:
         file = directory / 'file'
         peer, client = (f'127.0.0.1:{port}' for port in free_ports(2))
         create = partial(self.cluster.run, PAWL, 'backup', 'create', file)
-        restore = partial(self.cluster.run, PAWL, 'backup', 'restore', file)
+        restore = partial(self.cluster.run, PAWL, 'backup', 'restore', '--resume', file)
         seconds: list[float] = []
 
         directory.mkdir()

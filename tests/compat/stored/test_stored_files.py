@@ -35,7 +35,8 @@ def _record(test: Any, _: Release) -> dict[str, str]:
         reference = machine.pawl('file', 'put', test.write('upload', text))
         machine.pawl('wf', 'start', 'hold', '--id', text, '-i', json.dumps(reference))
         keys[text] = reference['$file']
-    assert _run(machine, 'file', 'rm', keys['deleted']).code == 0
+    forced = ['--force'] if '--force' in test.pawl_ok('file', 'rm', '--help').out else []
+    assert _run(machine, 'file', 'rm', keys['deleted'], *forced).code == 0
     machine.pawl('backup', 'create', test.path('backup'))
 
     (mark,) = Path(test.path('store')).glob('.store-*')
@@ -70,7 +71,7 @@ def test_the_store_knows_its_kept_and_deleted_files(test: Any, sample: Sample, s
     else:
         shutil.rmtree(store)
         machine = _machine(test, data='restored')
-        _restore(machine, stored[source])
+        _restore(machine, stored[source], '--resume')
     machine.start().wait_ready()
 
     assert _run(machine, 'file', 'get', stored['kept'], '-').out == 'kept'

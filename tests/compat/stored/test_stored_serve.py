@@ -105,8 +105,8 @@ def test_open_runs_finish(test, sample, source):
     if source != 'directory':
         shutil.rmtree(machine.data)
         test.pawl_ok('backup', 'verify', test.path(stored[source]))
-        test.pawl_ok('backup', 'restore', test.path(stored[source]), '--config', site.file,
-                     '--data', machine.data)
+        test.pawl_ok('backup', 'restore', '--resume', test.path(stored[source]),
+                     '--config', site.file, '--data', machine.data)
     site.start()
 
     machine.expect(200, 'webhooks', stored['callback'], {'paid': True})

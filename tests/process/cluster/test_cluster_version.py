@@ -58,7 +58,7 @@ def test_setting_does_not_lower_the_version_of_a_backup(test):
     ports = (int(address.split(':')[1]) for address in (old.peer, old.client))
     node = Node(test, 'renamed', test.path('restored'), *ports)
     addresses = ('--peer', node.peer, '--client', node.client)
-    test.pawl_ok('backup', 'restore', backup, '--data', node.data, *addresses)
+    test.pawl_ok('backup', 'restore', '--resume', backup, '--data', node.data, *addresses)
     node.more = HOLD
     node.start()
     _wait_for_log(node, 'max-cluster-version cannot lower the cluster version')

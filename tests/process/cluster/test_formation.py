@@ -206,7 +206,7 @@ def case_two_wiped_nodes_wait_for_the_third(test):
 
     for node in cluster.nodes:
         node.stop()
-    test.pawl_ok('offline', 'recover', '--data', survivor.data, '--abandon', founded)
+    test.pawl_ok('offline', 'recover', '--resume', '--data', survivor.data, '--abandon', founded)
     cluster.start()
     wait_until('all nodes to join', lambda: len(survivor.status().get('members', ())) == 3)
     assert any(problem.startswith('1 of 3 intended voters') for problem in _problems(test))

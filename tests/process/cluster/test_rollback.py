@@ -268,7 +268,7 @@ def test_all_have_moved_and_the_most_recent_log_has_lost_its_store(test):
         node.kill()
     survivor = intact[0]
     survivor.join = None
-    test.pawl_ok('offline', 'recover', '--data', survivor.data, '--yes')
+    test.pawl_ok('offline', 'recover', '--resume', '--data', survivor.data, '--yes')
     survivor.start()
     cluster.leader(among=[survivor])
     test.pawl_ok('wf', 'show', 'kept', namespace='shop', at=survivor)

@@ -61,7 +61,7 @@ def wait_stopped(nodes):
 def promote(test, node):
     old = node.status()['cluster']
     node.kill()
-    test.pawl_ok('offline', 'recover', '--data', node.data, '--abandon', old)
+    test.pawl_ok('offline', 'recover', '--resume', '--data', node.data, '--abandon', old)
     node.start()
 
 
@@ -244,7 +244,8 @@ def case_a_slow_link_is_reported_and_an_unfenced_site_stops(test):
     assert '\npawl_node_stopped 1' in old.metrics()
     assert workflows(test, far) == {'twice', 'large'}
     old.kill()
-    test.pawl_ok('offline', 'recover', '--data', old.data, '--rehearsal', test.path('copy'))
+    test.pawl_ok('offline', 'recover', '--resume', '--data', old.data,
+                 '--rehearsal', test.path('copy'))
     old.data = test.path('copy')
     assert 'lost' in workflows(test, old.start())
 

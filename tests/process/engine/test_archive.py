@@ -235,9 +235,15 @@ def case_a_deletion_reports_what_it_discards(test):
                                                            '--children').out
 
     batch = ('batch', 'delete', '--query', 'status in (faulted, terminated)', '--children')
-    assert 'warning: 3 matching workflow(s) have pending' in run(*batch).err
+    assert 'has pending compensations or unknown outcomes' in run(*batch, '--evaluate').out
+    kept = run(*batch, '--yes')
+    assert kept.code == 4 and '2 unsettled workflow(s) remain' in kept.err
+    assert run(*batch, '--yes', '--wait', '--only-these').code == 0
+    assert _count(test, 'status in (faulted, terminated)') == 3
+
+    batch = ('batch', 'delete', '--query', '@unsettled = true', '--children')
     assert 'are discarded' in run(*batch, '--evaluate').out
-    assert 'unknown outcomes of 3 workflows' in run(*batch, '--yes', '--wait').out
+    assert 'unknown outcomes of 3 workflows' in run(*batch, '--yes').out
     assert not _there(test)
 
 

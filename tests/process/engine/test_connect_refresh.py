@@ -268,7 +268,7 @@ def case_three_machines_share_a_login_until_a_restore_loses_it(test):
         for machine in running:
             machine.program.wait()
         shutil.rmtree(first.data)
-        test.pawl_ok('backup', 'restore', test.path('backup'), '--data', first.data,
+        test.pawl_ok('backup', 'restore', '--resume', test.path('backup'), '--data', first.data,
                      '--config', site.file, '--name', first.name)
         test.environment['PAWL_CONNECTION'] = str(first.data / 'pawl.sock')
         first.start()

@@ -1,5 +1,6 @@
 """Deleting definition versions and workflows with children, and what stays on disk."""
 import pathlib
+import shlex
 import uuid
 
 from cluster import wait_until
@@ -170,7 +171,11 @@ def case_children_are_listed_or_deleted(test):
     left = [('default', 'waiting'), ('other', '')]
     preview = test.pawl_ok('wf', 'delete', 'a', '--children', '--dry-run').out
     assert '2 child workflows are deleted as well\n2 child workflows remain' in preview
-    listed = test.pawl_ok('-o', 'json', 'wf', 'delete', 'a', '--reason', 'asked for').json
+    for options, cause in (((), '3 child workflow(s)'), (('--children',), 'open or in another')):
+        kept = test.pawl('wf', 'delete', 'a', *options)
+        assert kept.code == 4 and cause in kept.err and count('top') == 5
+    listed = test.pawl_ok('-o', 'json', 'wf', 'delete', 'a', '--reason', 'asked for',
+                          '--only-these').json
     assert statuses(listed) == [('default', 'completed'), *left] and count('leaf') == 5
     assert audit(test, 'workflow-deleted')[0]['reason'] == 'asked for'
     assert 'asked for' in test.pawl_ok('audit').out
@@ -196,11 +201,14 @@ def case_children_are_listed_or_deleted(test):
         wait_until('the batch', lambda: gateway.get(path).json['state'] == 'completed')
         return gateway.get(path).json
 
-    plain = run_batch('c', reason='old')
+    [rejection] = run_batch('c', children=True)['rejections']
+    assert 'children-remain' in rejection.values() and count('kid') == 3
+
+    plain = run_batch('c', reason='old', onlyThese=True)
     assert (plain['deletedChildCount'], plain['remainingChildCount']) == (0, 3)
     assert '3 child workflows remain' in test.pawl_ok('batch', 'show', plain['batchId']).out
     assert audit(test, 'batch-started')[0]['reason'] == 'old'
-    whole = run_batch('d', children=True)
+    whole = run_batch('d', children=True, onlyThese=True)
     assert whole['deletedChildCount'] == 2 and statuses(whole) == left
     assert (count('kid'), count('leaf')) == (2, 2)
 
@@ -210,7 +218,7 @@ def case_children_are_listed_or_deleted(test):
 
 
 def case_what_stays_after_an_erasure(test):
-    """Follows docs/reference/retention.md."""
+    """Follows docs/operating/personal-data.md."""
     node = test.cluster(1).form().nodes[0]
     secret = 'ada.lovelace@example.com'
     deploy(test, 'mail', DONE % "'${ .email }'")
@@ -245,14 +253,15 @@ def case_what_stays_after_an_erasure(test):
     assert not holds(node.path('store', 'data.mdb'))
 
 
-def case_a_deletion_that_matches_nothing_names_a_mistaken_attribute(test):
+def case_a_deletion_fails_at_a_mistaken_attribute_or_type(test):
     test.cluster(1).form()
 
-    def warnings(query, *options):
-        outcome = test.pawl_ok('batch', 'delete', '--query', query, *(options or ['--dry-run']))
-        return [line for line in outcome.err.splitlines() if line.startswith('warning:')]
+    def findings(query, *options, code=0):
+        outcome = test.pawl('batch', 'delete', '--query', query, *(options or ['--dry-run']))
+        assert outcome.code == code, str(outcome)
+        return [line for line in outcome.err.splitlines() if line.startswith(('warning', 'error'))]
 
-    assert warnings('customer = 1') == []  # The namespace is empty.
+    assert findings('customer = 1', '--yes') == []  # The namespace is empty.
     deploy(test, 'signup', DONE % 'hello',
            pawl="{attributes: {customer: '${ .id }', zip: '${ .zip }', vip: '${ true }'}}")
     finish(test, 'signup', 'one', '-i', '{"id": "1", "zip": 8001}')
@@ -260,14 +269,21 @@ def case_a_deletion_that_matches_nothing_names_a_mistaken_attribute(test):
 
     for query, text in {'custmer = 1': "has the attribute 'custmer'",
                         'status = completed and custmer in (1, 2)': "has the attribute 'custmer'",
-                        'customer = 1': '''some match 'customer = "1"\'''',
-                        'zip = "8001"': "some match 'zip = 8001'",
-                        'vip = "true"': "some match 'vip = true'"}.items():
-        for options in (['--dry-run'], ['--yes', '--wait'], ['--dry-run', '-o', 'json']):
-            assert [text in line for line in warnings(query, *options)] == [True], (query, options)
+                        'customer in (1, 3)': """match 'customer in ("1", "3")'""",
+                        'zip = "8001" and vip = true': "match 'zip = 8001 and vip = true'",
+                        'vip = "true"': "match 'vip = true'"}.items():
+        for options, code in ((['--dry-run'], 0), (['--yes'], 4), (['--dry-run', '-o', 'json'], 0)):
+            assert [text in line for line in findings(query, *options, code=code)] == [True], query
+        assert findings(query, '--yes', '--only-these') == []
 
-    assert warnings('customer = "1" or custmer = 1', '--yes', '--wait') == []
+    # Matches of the right type do not hide those of the other.
+    finish(test, 'signup', 'three', '-i', '{"id": 1, "zip": 8003}')
+    partial = test.pawl('batch', 'delete', '--query', 'customer = 1', '--yes')
+    assert partial.code == 4 and test.pawl_ok('wf', 'count').out.strip() == '2'
+    test.pawl_ok(*shlex.split(partial.err.partition('hint: pawl ')[2].splitlines()[0]))
     assert test.pawl_ok('wf', 'count').out.strip() == '1'
+
     for query in ('customer = "1"', 'customer = 1', 'zip = 8001', 'vip = false',
+                  'customer = 2 and zip = 1',
                   'customer = "1" and hold != true and not held = true'):
-        assert warnings(query) == [], query
+        assert findings(query, '--yes') == [], query

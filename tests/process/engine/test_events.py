@@ -129,7 +129,7 @@ def case_a_restored_cluster(test):
     late = _ask(test)[-1]['next']
     cluster.nodes[0].kill()
     node = test.cluster(1).nodes[0]
-    test.pawl_ok('backup', 'restore', backup, *node.words()[1:])
+    test.pawl_ok('backup', 'restore', '--resume', backup, *node.words()[1:])
     node.start()
     test.pawl_ok('wf', 'start', 'order', '--id', 'after', at=node, namespace='shop')
     for place, is_set_back in ((early, False), (late, True)):

@@ -82,7 +82,7 @@ def test_ten_thousand_schedules_survive_a_leader_change_and_a_restore(test):
         node.kill()
     ports = [int(address.split(':')[1]) for address in (leader.peer, leader.client)]
     restored = Node(test, 'new', test.path('new'), *ports)
-    test.pawl_ok('backup', 'restore', test.path('backup'), *restored.words()[1:])
+    test.pawl_ok('backup', 'restore', '--resume', test.path('backup'), *restored.words()[1:])
     restored.start()
     wait_until('a leader', lambda: restored.status()['role'] == 'leader')
     assert listed(test, nodes=restored.client) == before

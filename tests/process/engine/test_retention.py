@@ -1,6 +1,7 @@
 """What has ended is deleted, by hand or by rule; what runs stays."""
 import os
 import re
+import shlex
 
 from cluster import SUPPORT, wait_until
 
@@ -56,10 +57,10 @@ def case_delete(test):
     _end(test, 'first')
     test.pawl_ok('wf', 'start', 'saga', '--id', 'first', '--on-reuse', 'allow', namespace='shop')
     _end(test, 'first')
-    newest = test.pawl_ok('wf', 'delete', 'first', namespace='shop').out
-    earlier = re.search(r'(?m)^an earlier run .*: pawl (wf delete \S+)$', newest)
-    test.check('an earlier run of the same id is named', earlier, newest)
-    test.pawl_ok(*earlier.group(1).split(), namespace='shop')
+    newest = test.pawl('wf', 'delete', 'first', namespace='shop')
+    earlier = re.search(r'(?m)^hint: pawl (batch delete .*)$', newest.err)
+    test.check('an earlier run of the same id is named', newest.code == 4 and earlier, newest)
+    test.pawl_ok(*shlex.split(earlier.group(1)))
     kept = test.pawl_ok('wf', 'ls', '@workflowId = first', namespace='shop').out
     test.check('and deleted by that name', 'first' not in kept, kept)
 

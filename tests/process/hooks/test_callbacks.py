@@ -227,7 +227,8 @@ def test_a_url_outlives_a_migration_and_a_restore_but_not_the_cluster_key(test):
         old.kill()
         ports = (int(address.split(':')[1]) for address in (old.peer, old.client))
         new = Node(test, name, test.path(name), *ports)
-        test.pawl_ok('backup', 'restore', test.path('backup'), *new.words()[1:], *options)
+        test.pawl_ok('backup', 'restore', '--resume', test.path('backup'), *new.words()[1:],
+                     *options)
         new.start()
         wait_until('a leader', lambda: new.status()['role'] == 'leader')
         rig.cluster.enter(new)

@@ -106,7 +106,7 @@ def test_signals_wait_for_their_start_and_for_room_in_the_mailbox(test):
 def restore(test, node, name):
     node.kill()
     node.data += '-restored'
-    test.pawl_ok('backup', 'restore', test.path(name), *node.words()[1:])
+    test.pawl_ok('backup', 'restore', '--resume', test.path(name), *node.words()[1:])
     node.start()
 
 

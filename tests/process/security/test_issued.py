@@ -86,7 +86,7 @@ def test_more_people_sign_in_than_there_are_ordinary_credentials(test, count):
     node.kill()
     ports = (int(address.split(':')[1]) for address in (node.peer, node.client))
     node = Node(test, 'restored', test.path('restored'), *ports)
-    test.pawl_ok('backup', 'restore', test.path('backup'), *node.words()[1:])
+    test.pawl_ok('backup', 'restore', '--resume', test.path('backup'), *node.words()[1:])
     node.start()
     check()
     test.pawl_ok('auth', 'unblock', names[0])

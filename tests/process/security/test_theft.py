@@ -74,7 +74,7 @@ ASKING = {
     'batch settle': ('--query status=faulted --effect none --yes', 'control'),
     'batch migrate': ('--query status=running --to 2.0.0 --yes', 'control'),
     'batch signal': ('approved --query status=running --yes', 'control'),
-    'batch delete': ('--query status=faulted --yes', 'control'),
+    'batch delete': ('--query status=faulted --yes --only-these', 'control'),
     'batch ls': ('', 'read'), 'batch show': (SOME_BATCH, 'read'),
     'top': ('', 'read'), 'worker ls': ('', 'read'), 'worker show': ('honest', 'read'),
     'worker drain': ('honest', 'control'), 'worker resume': ('honest', 'control'),

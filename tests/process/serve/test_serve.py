@@ -249,7 +249,8 @@ def test_backups(test: Any) -> None:
     machine.data = Path(test.path('restored'))
     site.settings['nodes'] = [{'name': 'renamed', 'host': machine.host}]
     site.write()
-    restore = ('backup', 'restore', max(kept), '--data', machine.data, '--config', site.file)
+    restore = ('backup', 'restore', '--resume', max(kept), '--data', machine.data,
+               '--config', site.file)
     assert 'no node named n1' in test.pawl(*restore, '--name', 'n1').err
     owner, machine.name = os.geteuid() or 1, 'renamed'
     machine.data.mkdir(0o700)

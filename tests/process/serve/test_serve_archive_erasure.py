@@ -1,4 +1,5 @@
 """pawl batch delete --archive erases some runs and their files, and keeps all others readable."""
+import fcntl
 import json
 import os
 import re
@@ -153,13 +154,31 @@ def test_an_erasure_sees_the_file_that_is_being_written(test):
     test.failpoints.pause_at('archive-unfinished')
     archiving = test.spawn('archiving', test.words(*shop.archiving))
     wait_until('the draft', lambda: test.failpoints.is_reached('archive-unfinished'))
-    erasing = test.spawn('erasing', test.words(*shop.erasing, '--yes'))
+    # The archived runs leave the cluster only after the lock has passed on.
+    erasing = test.spawn('erasing', test.words(*shop.erasing, '--yes', '--only-these'))
     wait_for_lock(erasing)
 
     test.failpoints.resume('archive-unfinished')
     assert (archiving.wait(), erasing.wait()) == (0, 0)
     shop.read('needs-the-scan')
     assert shop.has('MARKER scan') and not shop.has('SECOND')
+
+
+def test_a_deletion_in_the_cluster_waits_for_the_file_that_is_being_written(test):
+    folder = Path(test.path('archive'), 'default')
+    folder.mkdir(parents=True)
+    [machine] = Site(test, archive={'to': 'archive'}).start()
+    wait_until('the first pass', (folder.parent / '_audit').exists)
+    machine.deploy('default', 'check', {'set': {'done': True}})
+    machine.pawl('wf', 'start', 'check', '--id', 'a', '--wait')
+
+    with (folder / 'unfinished.lock').open('w') as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        deleting = test.spawn('deleting', test.words('--connection', machine.data / 'pawl.sock',
+                                                     'wf', 'delete', 'a'))
+        wait_for_lock(deleting)
+        assert machine.pawl('wf', 'count')['count'] == 1
+    assert deleting.wait() == 0
 
 
 def test_archiving_copies_a_file_again_that_an_erasure_has_deleted(test):
@@ -197,7 +216,7 @@ def test_drafts_copies_and_fragments_of_a_run_are_erased(test):
 def test_a_mistake_erases_nothing(test):
     shop = Shop(test).fill()
     reader = test.path('reader.pawl')
-    shop.machine.pawl('auth', 'create', 'reader', '--can', 'read', '--out', reader)
+    shop.machine.pawl('-n', 'shop', 'auth', 'create', 'reader', '--can', 'read', '--out', reader)
     first = min(shop.folder.glob('*.zst'))
     before = shop.contents()
 
@@ -215,7 +234,7 @@ def test_a_mistake_erases_nothing(test):
     assert 'name the whole archive' in rejection(archive=first)
     assert 'other namespaces' in rejection(namespace='shpo')
     assert '--rate' in rejection(more=('--rate', '5/s'))
-    assert 'control' in rejection(connection=reader)
+    assert 'control' in rejection(connection=reader, more=('--children',))
 
     intact = first.read_bytes()
     first.write_bytes(intact[:len(intact) // 2])
@@ -224,19 +243,24 @@ def test_a_mistake_erases_nothing(test):
     assert shop.contents() == before and shop.erasures() == []
 
 
-def test_an_erasure_that_misses_data_warns(test):
+def test_an_erasure_that_misses_data_fails(test):
     shop = Shop(test).fill()
 
-    def warnings(query, *more):
-        return test.pawl_ok(*shop.prefix, 'batch', 'delete', '--archive', shop.folder, '--yes',
-                            '--query', query, *more).err
+    def erase(query, *more, code=0):
+        ended = test.pawl(*shop.prefix, 'batch', 'delete', '--archive', shop.folder, '--yes',
+                          '--query', query, *more)
+        assert ended.code == code, str(ended)
+        return ended.err
 
-    assert "attribute 'custmer'" in warnings('status = completed and custmer = 4711')
-    assert 'needs quotes' in warnings('customer = "4711"')
-    assert warnings('customer = 5') == ''
-    assert warnings('customer = 1', '--children', '--dry-run') == ''
+    assert "attribute 'custmer'" in erase('status = completed and custmer = 4711', code=4)
+    assert "match 'customer = 4711'" in erase('customer = "4711"', code=4)
+    assert erase('customer = 5') == erase('customer = 1', '--children', '--dry-run') == ''
 
-    [query] = re.findall("--query '(.*)' --children", warnings('customer = 4711'))
-    assert shop.has('MARKER')
-    assert warnings(query, '--children') == ''
+    before = shop.contents()
+    assert "--query 'customer = 4711' --children" in erase('customer = 4711', code=4)
+    assert shop.contents() == before
+
+    shop.finish('unarchived', 4711)
+    assert '1 matching workflow(s) remain in' in erase('customer = 4711', '--children', code=4)
     shop.assert_erased()
+    assert erase('customer = 1', '--only-these') == ''

@@ -84,7 +84,13 @@ def test_runs_are_archived_with_their_files_and_the_audit_log(test: Any) -> None
     del shop.rules['archiveAfter']
     shop.site.write()
     shop.machine.reload()
-    shop.machine.wait_log('shop is no longer archived')
+    shop.machine.wait_log('shop is no longer archived, and its retention stays suspended')
+    assert shop.machine.pawl('retention', 'ls')['suspended'] == ['post', 'shop']
+    del shop.rules['retention']
+    shop.site.write()
+    shop.machine.reload()
+    shop.machine.wait_log('shop is no longer archived, so its finished workflows stay')
+    assert shop.machine.pawl('retention', 'ls')['rules'] == []
     assert shop.machine.pawl('retention', 'ls')['suspended'] == ['post']
 
     shop.machine.stop()

@@ -9,51 +9,10 @@ from typing import Any
 
 import pytest
 
+from backed_up import Shop, named
 from cluster import wait_until
 from hung_mount import cover, hang, own_mounts
 from machines import Machine, Site
-
-
-class Shop:
-    """One machine with a shared store, where a run holds each file."""
-
-    def __init__(self, test: Any) -> None:
-        self.test = test
-        self.store, self.backups = Path(test.path('store')), Path(test.path('backups'))
-        self.store.mkdir()
-        self.backups.mkdir()
-        self.site = Site(test, files={'directory': str(self.store)})
-        [self.machine] = self.site.machines
-        self.manual = self.backups / 'monday.pawl'
-
-    def open(self) -> Shop:
-        self.site.write()
-        self.site.start()
-        self.machine.deploy('default', 'hold', {'call': 'unserved'})
-        return self
-
-    def pawl(self, *words: Any) -> Any:
-        return self.test.pawl('--connection', self.machine.data / 'pawl.sock', *words)
-
-    def hold(self, text: str) -> str:
-        file = self.machine.pawl('file', 'put', self.test.write('upload', text))
-        self.machine.pawl('wf', 'start', 'hold', '--id', text, '-i', json.dumps([file, file]))
-        return str(file['$file'])
-
-    def restore(self, backup: Path, *options: str) -> Any:
-        self.machine.stop()
-        shutil.rmtree(self.machine.data)
-        ran = self.test.pawl('backup', 'restore', backup, '--data', self.machine.data,
-                             '--config', self.site.file, *options)
-        self.machine.start().wait_ready()
-        return ran
-
-    def problem(self) -> str:
-        return str(self.machine.parts().get('backup', {}).get('problem'))
-
-
-def named(ran: Any) -> list[str]:
-    return re.findall(r'^missing or corrupt: (.*)', ran.err, re.M)
 
 
 @pytest.mark.parametrize('outage', ['absent', 'hung'])
@@ -165,7 +124,7 @@ def test_the_copy_of_a_deleted_file_expires(test: Any) -> None:
     [copy] = shop.backups.glob(f'*.files/{key}')
     os.utime(copy, (1, 1))
 
-    assert shop.pawl('file', 'rm', key).code == 0
+    assert shop.pawl('file', 'rm', '--force', key).code == 0
     created = shop.pawl('backup', 'create', backup)
     assert created.code == 0 and 'in the backup' not in created.err
     assert not copy.exists()
@@ -175,7 +134,7 @@ def test_backups_are_incomplete_until_a_loss_is_accepted(test: Any) -> None:
     shop = Shop(test).open()
     lost, deleted = shop.hold('lost'), shop.hold('deleted')
     for key in (lost, deleted):
-        assert shop.pawl('file', 'rm', key).code == 0
+        assert shop.pawl('file', 'rm', '--force', key).code == 0
     assert shop.machine.pawl('file', 'put', test.write('again', 'lost'))['$file'] == lost
     (shop.store / lost).unlink()
 
@@ -183,7 +142,7 @@ def test_backups_are_incomplete_until_a_loss_is_accepted(test: Any) -> None:
     assert created.code != 0 and lost in created.err and not shop.manual.exists()
     assert named(test.pawl('backup', 'verify', f'{shop.manual}.missing-files')) == [lost]
 
-    assert shop.pawl('file', 'rm', lost).code == 3
+    assert shop.pawl('file', 'rm', '--force', lost).code == 3
     assert shop.pawl('backup', 'create', shop.manual).code == 0
     assert not test.pawl_ok('backup', 'verify', shop.manual).err
 
@@ -241,7 +200,7 @@ def test_a_copy_cannot_change_the_store_of_its_original(test: Any, has_folder: b
     shop = Shop(test).open()
     invoice, passport = shop.hold('invoice'), shop.hold('passport')
     assert shop.pawl('backup', 'create', shop.manual).code == 0
-    assert shop.pawl('file', 'rm', passport).code == 0
+    assert shop.pawl('file', 'rm', '--force', passport).code == 0
     shop.machine.stop()
     if not has_folder:
         shutil.rmtree(f'{shop.manual}.files')
@@ -255,7 +214,7 @@ def test_a_copy_cannot_change_the_store_of_its_original(test: Any, has_folder: b
     shop.machine.start()
     wait_until('the rejection', lambda: 'is not the file store' in str(
         shop.machine.parts().get('files')))
-    for words in (('rm', invoice), ('put', test.write('upload', 'test'))):
+    for words in (('rm', '--force', invoice), ('put', test.write('upload', 'test'))):
         assert 'is not the file store' in shop.pawl('file', *words).err
     shop.machine.stop()
     assert contents() == before
@@ -305,11 +264,11 @@ def test_a_deletion_fails_without_its_note(test: Any) -> None:
     key = shop.hold('scan')
     note = shop.store / key.replace('/', '/.erased-')
     note.mkdir()
-    failed = shop.pawl('file', 'rm', key)
+    failed = shop.pawl('file', 'rm', '--force', key)
     assert failed.code != 0 and 'delete it again' in failed.err
 
     note.rmdir()
-    shop.pawl('file', 'rm', key)
+    shop.pawl('file', 'rm', '--force', key)
     assert note.is_file()
 
 
@@ -389,7 +348,7 @@ def test_a_backup_from_before_the_shared_store_is_restored_into_it(test: Any) ->
 
     assert 'the mark of another cluster' in stage(shop, shop.store)[1].err
     shop.site.write()
-    assert shop.restore(shop.manual, '--paused').code == 0
+    assert shop.restore(shop.manual, resumes=False).code == 0
     assert shop.pawl('file', 'get', key, '-').out == 'scan'
     assert shop.pawl('backup', 'create', shop.manual).code == 0
 

@@ -1,15 +1,17 @@
-"""Runs the commands of the recipes for deletion in docs/reference/retention.md."""
+"""Runs the commands of the recipes for deletion in the manual."""
 import json
 import os
 import re
-import shlex
 import subprocess
 import time
 from pathlib import Path
 from typing import Any
 
-from cluster import ROOT, wait_until
+import pytest
+
+from cluster import wait_until
 from machines import Site
+from runbooks import ERASURE, next_command, recipe
 from stub import Stub
 
 ORDER = """
@@ -18,13 +20,6 @@ document: {dsl: 1.0.3, namespace: default, name: order, version: 1.0.0,
 do:
 - check: {run: {workflow: {namespace: default, name: check, version: 1.0.0, input: {}}}}
 """
-
-
-def recipe(title: str) -> list[list[str]]:
-    page = Path(ROOT, 'docs/reference/retention.md').read_text()
-    section = page.partition(f'## {title}')[2].partition('\n## ')[0]
-    script = ''.join(re.findall(r'```sh\n(.*?)```', section, re.S)).replace('\\\n', '')
-    return [shlex.split(line, comments=True)[1:] for line in script.splitlines() if line.strip()]
 
 
 def test_the_recipe_erases_runs_schedules_and_files(test: Any) -> None:
@@ -56,21 +51,26 @@ def test_the_recipe_erases_runs_schedules_and_files(test: Any) -> None:
     machine.wait_log(r'workflow="b\" x=y"')
 
     listed: list[str] = []
-    for words in recipe("Erasing one person's data"):
-        if '--archive' in words:
-            break
+    assert pawl('file', 'rm', scan['$file']).code == 4
+    for words in recipe(*ERASURE):
         if '--dry-run' in words:
             wait_until('the cancel', lambda: len(runs('status = cancelled')) == 2)
-        for file in listed if 'FILE' in words else ['']:
-            outcome = pawl(*(file if word == 'FILE' else word for word in words))
-            assert outcome.code == 0 and 'archive' not in outcome.err, str(outcome)
+        outcome = pawl(*(words[:2] + listed if 'FILE...' in words else words))
+        assert outcome.code == 0 and 'archive' not in outcome.err, str(outcome)
         listed += re.findall(r'^file (\S+)$', outcome.out, re.M)
 
     assert listed == sorted(file['$file'] for file in (scan, photo, draft))
     assert all(pawl('file', 'get', file, '-').code != 0 for file in listed)
     assert pawl('file', 'get', foreign['$file'], '-').out == 'foreign'
     assert [each['key'] for each in machine.pawl('schedule', 'ls')['schedules']] == ['1']
-    wait_until("only the other customer's runs", lambda: len(runs('@startedAt > 1d ago')) == 2)
+    assert len(runs('@startedAt > 1d ago')) == 2
+
+    # The other customer's schedule still needs the file.
+    machine.pawl('wf', 'terminate', 'c')
+    wait_until('the deletion', lambda: pawl('wf', 'delete', 'c', '--children').code == 0)
+    assert pawl('file', 'rm', foreign['$file']).code == 4
+    machine.pawl('schedule', 'rm', 'order:1')
+    assert pawl('file', 'rm', foreign['$file']).code == 0
 
 
 class ArchivingMachine:
@@ -108,24 +108,54 @@ def test_the_recipe_covers_the_archive(test: Any) -> None:
     site = ArchivingMachine(test)
     site.archive('a', 4711, 'MARKER', 'terms')
     site.archive('b', 1, 'terms')
-    site.machine.pawl('schedule', 'set', 'order:4711', '--every', '24h')
     assert site.places_of('MARKER') == {'runs', 'copies', 'store'}
 
-    listed: list[str] = []
-    for words in recipe("Erasing one person's data"):
-        for file in listed if 'FILE' in words else ['']:
-            outcome = site.run(*(file if word == 'FILE' else word for word in words))
-        listed += re.findall(r'^file (\S+)$', outcome.out, re.M) if 'FILE' not in words else []
-        if words[:2] == ['batch', 'delete']:
-            assert ('archive was not searched' in outcome.err) == ('--archive' not in words)
-
+    socket = ('--connection', site.machine.data / 'pawl.sock')
+    [deletion] = [words for words in recipe(*ERASURE) if 'delete' in words and '--yes' in words]
+    erased = site.run(*next_command(test.pawl(*socket, *deletion)))
+    site.run('file', 'rm', *re.findall(r'^file (\S+)$', erased.out, re.M))
+    site.run(*deletion)
     assert site.places_of('MARKER') == set()
     assert site.places_of('terms') == {'runs', 'copies', 'store'}
-    batches = site.machine.pawl('batch', 'ls')['batches']
-    assert {(batch['operation'], batch.get('archiveNotSearched')) for batch in batches} == {
-        ('cancel', None), ('delete', True)}
-    missed = test.pawl('--connection', site.machine.data / 'pawl.sock', 'wf', 'delete', 'b')
+
+    site.machine.pawl('auth', 'create', 'ada', '--can', 'admin', '--out', test.path('ada.pawl'))
+    remote = test.pawl('--connection', test.path('ada.pawl'), *deletion)
+    assert 'archive was not searched' in remote.err and '--archive' in next_command(remote)
+    missed = test.pawl(*socket, 'wf', 'delete', 'b')
     assert missed.code != 0 and 'archive was not searched' in missed.err
+
+
+@pytest.mark.parametrize('archived', ['check', 'order'])
+def test_a_family_is_erased_from_both_the_cluster_and_the_archive(test: Any, archived: str) -> None:
+    """Only the parent has the attribute, and only one of the two is archived."""
+    folder = Path(test.path('archive'))
+    folder.mkdir()
+    [machine] = Site(test, archive={'to': 'archive'}).start()
+    socket = ('--connection', machine.data / 'pawl.sock')
+    machine.deploy('default', 'check', {'set': {'name': 'MARKER'}})
+    machine.pawl('def', 'deploy', test.write('order.yaml', ORDER))
+    machine.pawl('wf', 'start', 'order', '--id', 'a', '-i', '{"customer": 4711}', '--wait')
+    wait_until('the first pass', (folder / '_audit').exists)
+
+    def is_archived() -> bool:
+        test.pawl_ok(*socket, 'archive', folder / 'default', '-n', 'default', '--older-than=0s',
+                     '--definition', archived)
+        return machine.pawl('wf', 'count')['count'] == 1
+
+    def complete(words: list[str], depth: int = 0) -> None:
+        assert depth < 3
+        for _ in range(3):
+            if (outcome := test.pawl(*socket, *words)).code == 0:
+                return
+            if '--archive' in words and 'remain in the cluster' in outcome.err:
+                return
+            complete(next_command(outcome), depth + 1)
+        raise AssertionError(outcome)
+
+    wait_until('the archiving', is_archived)
+    complete(['batch', 'delete', '--query', 'customer = 4711', '--children', '--yes'])
+    assert machine.pawl('wf', 'count')['count'] == 0
+    assert not any(subprocess.check_output(['zstdcat', path]) for path in folder.rglob('*.zst'))
 
 
 def test_an_expiry_keeps_the_files_that_newer_runs_need(test: Any) -> None:

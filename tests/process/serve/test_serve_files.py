@@ -135,15 +135,6 @@ def test_a_backup_restores_its_files_onto_an_empty_machine(test):
     socket = ('--connection', machine.data / 'pawl.sock')
     test.pawl_ok(*socket, 'backup', 'create', test.path('manual'))
     assert Path(test.path('manual.files'), kept['$file']).read_text() == 'kept'
-    streamed = subprocess.run(test.words(*socket, 'backup', 'create', '-'), capture_output=True,
-                              check=True)
-    assert b'does not contain the stored files' in streamed.stderr
-
-    admin = test.path('remote.pawl')
-    machine.pawl('auth', 'create', 'remote', '--can', 'admin', '--out', admin)
-    wait_until('the part', (machine.data / 'files/shop/.sweep').exists)
-    remote = test.pawl_ok('--connection', admin, 'backup', 'create', test.path('remote'))
-    assert 'does not contain the stored files' in remote.err
 
     assert file_command(machine, 'rm', expired['$file']).code == 0
     site.settings['backup'] = {'every': '1d', 'keep': 2, 'to': str(backups)}
@@ -165,7 +156,8 @@ def test_a_backup_restores_its_files_onto_an_empty_machine(test):
 
     machine.stop()
     shutil.rmtree(machine.data)
-    ran = test.pawl_ok('backup', 'restore', older, '--data', machine.data, '--config', site.file)
+    ran = test.pawl_ok('backup', 'restore', '--resume', older, '--data', machine.data,
+                       '--config', site.file)
     assert 'stored files' not in ran.err
     assert f'files: restored from {mirror} to {machine.data}/files' in ran.out
     machine.start().wait_ready()
@@ -179,7 +171,8 @@ def test_a_restore_reports_the_files_that_are_missing(test):
     backup, folder = test.path('manual'), Path(test.path('manual.files'))
     create = ('--connection', machine.data / 'pawl.sock', 'backup', 'create', backup)
     verify = ('backup', 'verify', backup)
-    restore = ('backup', 'restore', backup, '--data', machine.data, '--config', site.file)
+    restore = ('backup', 'restore', '--resume', backup, '--data', machine.data,
+               '--config', site.file)
     test.pawl_ok(*create)
     assert 'stored files' not in test.pawl_ok(*verify).err
 
@@ -191,20 +184,19 @@ def test_a_restore_reports_the_files_that_are_missing(test):
 
     for options in ((), ('--boot',)):
         assert test.pawl_ok(*verify, *options).out.endswith('no damage was found\n')
-        streamed = subprocess.run(test.words('backup', 'verify', '-', *options), check=True,
+        streamed = subprocess.run(test.words('backup', 'verify', '-', *options), check=False,
                                   input=Path(backup).read_bytes(), capture_output=True)
-        assert b'is a stream' in streamed.stderr
-        assert streamed.stdout.endswith(b'but stored files may be missing\n')
+        assert streamed.returncode == 1 and b'does not contain' in streamed.stderr
 
     intact = folder.rename(test.path('intact'))
     shutil.rmtree(machine.data)
     for command in (verify, (*verify, '--boot'), restore):
-        assert f'{folder} does not exist' in test.pawl_ok(*command).err
-    assert test.pawl_ok(*verify).out.endswith('but stored files may be missing\n')
+        ran = test.pawl(*command)
+        assert f'{folder} does not exist' in ran.err and (ran.code == 0) == (command == restore)
+    assert 'not included' in test.pawl_ok(*verify, '--without-files').out
     folder.mkdir()
-    unlisted = test.pawl_ok(*verify)
-    assert 'stored files may be missing' in unlisted.err
-    assert unlisted.out.endswith('but stored files may be missing\n')
+    unlisted = test.pawl(*verify)
+    assert unlisted.code == 1 and "is not this backup's list" in unlisted.err
 
     shutil.copytree(intact, folder, dirs_exist_ok=True)
     (folder / lost['$file']).unlink()

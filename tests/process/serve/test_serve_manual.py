@@ -37,8 +37,8 @@ def test_restore_with_a_new_key_and_grow(test: Any) -> None:
         machine.stop()
         shutil.rmtree(machine.data)
 
-    test.pawl_ok('backup', 'restore', test.path('now.pawl'), '--data', first.data, '--new-key',
-                 '--config', site.file, '--name', first.name)
+    test.pawl_ok('backup', 'restore', '--resume', test.path('now.pawl'), '--data', first.data,
+                 '--new-key', '--config', site.file, '--name', first.name)
     site.secret.unlink()
     test.pawl_ok('secret', 'create', site.file, '--data', first.data)
     for machine in machines:

@@ -2,63 +2,18 @@
 import json
 import os
 import re
-import shlex
 import shutil
-import subprocess
 import time
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from cluster import ROOT, wait_until
+from cluster import wait_until
 from machines import Machine, Site
+from runbooks import Manual, wait_roles
 
 OUTWARD = {'scripts/shop', 'backup'}
-
-
-class Manual:
-    """Runs the blocks of a section on the machines that their comments name."""
-
-    def __init__(self, site: Site, **machines: Machine) -> None:
-        self.site, self.test = site, site.test
-        self.machines = {machine.name: machine for machine in site.machines} | machines
-
-    def run(self, page: str, heading: str, block: int = 0) -> None:
-        text = Path(ROOT, 'docs', page).read_text().replace('\\\n', '')
-        section = text.split(f'\n## {heading}\n')[1].split('\n## ')[0]
-        for line in re.findall(r'```sh\n(.*?)```', section, re.S)[block].splitlines():
-            command, names = line.split('# on ')
-            for name in names.split(', '):
-                self.command(self.machines[name], command)
-
-    def command(self, machine: Machine, text: str) -> None:
-        for usual, here in (('/var/lib/pawl', machine.data),
-                            ('/etc/pawl/pawl.yaml', self.site.file),
-                            ('/mnt/pawl-files', self.test.path('store')),
-                            ('monday.pawl', self.test.path('monday.pawl'))):
-            text = text.replace(usual, str(here))
-        program, *words = shlex.split(text)
-
-        if program == 'systemctl':
-            if words[0] in ('stop', 'restart') and machine.program.is_running():
-                machine.stop()
-            if words[0] in ('start', 'restart', 'enable'):
-                machine.start()
-            if words[0] == 'reload':
-                self.test.pawl_ok(*machine.words(), '--reload')
-        elif program in ('chown', 'cp'):
-            subprocess.run(['sh', '-c', text.replace('pawl:pawl', str(os.geteuid()))], check=True)
-        elif program == 'mv':
-            Path(words[0]).rename(words[1])
-        elif program == 'for':  # these machines share one folder
-            shutil.copy(words[words.index('site/*') + 1], self.site.file.parent)
-        elif 'remove' in words:
-            wait_until('the nodes to catch up', lambda: machine.pawl(*words), every_s=0.5)
-        elif words[0] == 'cluster':
-            machine.pawl(*words)
-        else:  # every loopback address is local, so the file cannot tell the machines apart
-            self.test.pawl_ok(*words, *(('--name', machine.name) if '--config' in words else ()))
 
 
 def open_site(test: Any, count: int) -> Site:
@@ -82,18 +37,6 @@ def back_up(machine: Machine) -> None:
     created = machine.pawl('backup', 'create', path)
     inspected = machine.pawl('backup', 'inspect', path)
     assert created == {'bytes': Path(path).stat().st_size, 'entry': inspected['entry']}
-
-
-def roles(machine: Machine) -> dict[str, str]:
-    members = machine.pawl('node', 'status').get('members', [])
-    return {each['name']: each['role'] for each in members}
-
-
-def wait_roles(machines: list[Machine], *standbys: Machine) -> None:
-    wanted = {at.name: 'voter' for at in machines} | {at.name: 'standby' for at in standbys}
-    for machine in (*machines, *standbys):
-        wait_until(f'{machine.name} to know {wanted}', lambda at=machine: roles(at) == wanted)
-        machine.wait_ready()
 
 
 def problems(machine: Machine) -> list[str]:
@@ -199,9 +142,11 @@ def test_growth_a_lost_majority_and_a_restore(test: Any) -> None:
     back_up(first)
     lose(*others)
     manual.run('operating/recovery.md', 'The quorum is lost')
+    manual.run('operating/recovery.md', 'Resume')
     check()
     lose(*machines)
     manual.run('operating/recovery.md', 'Restore')
+    manual.run('operating/recovery.md', 'Resume')
     check()
 
 
@@ -304,7 +249,7 @@ def test_a_standby_takes_part_in_the_founding(test: Any) -> None:
         machine.stop()
     owner = os.geteuid() or 1
     os.chown(far.data, owner, -1)
-    done = test.pawl_ok('offline', 'recover', '--data', far.data, '--yes', '--paused')
+    done = test.pawl_ok('offline', 'recover', '--data', far.data, '--yes')
     for path in (far.data, *far.data.rglob('*')):
         assert path.stat().st_uid == owner
         os.chown(path, os.geteuid(), -1)

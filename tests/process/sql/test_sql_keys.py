@@ -264,7 +264,7 @@ def check_restore(ledger: Ledger) -> None:
     ledger.program.kill()
     node.kill()
     shutil.rmtree(node.data)
-    test.pawl_ok('backup', 'restore', test.path('backup'), *node.words()[1:])
+    test.pawl_ok('backup', 'restore', '--resume', test.path('backup'), *node.words()[1:])
     node.start()
     ledger.start()
 

@@ -35,7 +35,7 @@ def _restore(test, path, old, name, *options):
     """A node at the addresses of an old one."""
     node = Node(test, name, test.path(name), *(int(address.split(':')[1])
                                                for address in (old.peer, old.client)))
-    restored = test.pawl('backup', 'restore', path, *node.words()[1:], *options)
+    restored = test.pawl('backup', 'restore', '--resume', path, *node.words()[1:], *options)
     test.check('it is restored', restored.code == 0, restored)
     return node
 

@@ -60,7 +60,7 @@ def case_a_stream_is_verified_and_restored_once(test: Test) -> None:
     node.kill()
     shell(test, f'pawl backup restore first --once --data {node.data}', 4)
     node.data = test.path('new')
-    restore = (f'pawl backup restore - --data new --name {node.name} --peer {node.peer} '
+    restore = (f'pawl backup restore --resume - --data new --name {node.name} --peer {node.peer} '
                f'--client {node.client}')
     shell(test, f'head -c -1 first | {restore} --once', 1)
     assert 'valid again' in shell(test, f'cat first | {restore} --once').out

@@ -138,7 +138,7 @@ def test_only_a_temporary_failure_is_retried(test: Any) -> None:
     key = test.pawl_ok('file', 'put', test.write('scan', 'a scan')).json['$file']
     bucket.hiccups = {'HEAD': [503], 'GET': [0], 'DELETE': [503]}
     assert test.pawl_ok('file', 'get', key, '-').out == 'a scan'
-    test.pawl_ok('file', 'rm', key)
+    test.pawl_ok('file', 'rm', '--force', key)
     assert key not in bucket.objects and not any(bucket.hiccups.values())
 
     bucket.hiccups = {'PUT': [403]}
@@ -199,7 +199,7 @@ def test_only_a_full_or_unknown_namespace_is_listed_for_an_upload(test: Any) -> 
         return test.pawl('file', 'put', test.write('upload', text)).code, bucket.listings
     assert [put(text) for text in 'abcd'] == [(0, 1), (0, 0), (0, 0), (9, 1)]
 
-    test.pawl_ok('file', 'rm', bucket.files()[0])
+    test.pawl_ok('file', 'rm', '--force', bucket.files()[0])
     assert put('d') == (0, 1)
 
     for note in (b'', b'0 1\n', b'0', b'0' * 1000):  # damaged or outdated

@@ -29,7 +29,8 @@ def _hoard_and_let_go(test, count):
     wait_until('the stores to be large',
                lambda: all(_store_bytes(node) > 0.75 * count * MIB for node in test.nodes))
     large = {node.name: _store_bytes(node) for node in test.nodes}
-    test.pawl_ok('batch', 'delete', '--query', 'definition = hoard', '--yes', namespace='shop')
+    test.pawl_ok('batch', 'delete', '--query', 'definition = hoard', '--yes', '--only-these',
+                 namespace='shop')
     return large
 
 

@@ -263,7 +263,7 @@ def case_empty_segment_of_the_only_node(test):
 
     plan = test.pawl('offline', 'recover', '--data', node.data)
     abandoned = re.search(r'--abandon ([0-9a-f-]{36})', plan.err)[1]
-    test.pawl_ok('offline', 'recover', '--data', node.data, '--abandon', abandoned)
+    test.pawl_ok('offline', 'recover', '--resume', '--data', node.data, '--abandon', abandoned)
     node.start()
     cluster.leader()
     test.check('the runs of the store are recovered', not record.missing())

@@ -143,7 +143,7 @@ def _run_recovery(test, directory):
         node.kill()
     fill(directory)
     left = cluster.nodes[0]
-    words = ('offline', 'recover', '--data', left.data, '--abandon', old)
+    words = ('offline', 'recover', '--resume', '--data', left.data, '--abandon', old)
     before = sorted(os.listdir(left.data))
     refused = test.pawl(*words)
     test.check('without room nothing is changed', refused.code != 0

@@ -29,7 +29,7 @@ def _check(test, data):
 
 
 def _recover(test, data, cluster=None):
-    return test.pawl('-o', 'json', 'offline', 'recover', '--data', data,
+    return test.pawl('-o', 'json', 'offline', 'recover', '--resume', '--data', data,
                      *(['--abandon', cluster] if cluster else []))
 
 
@@ -271,7 +271,8 @@ def case_killed(test):
     _kill_all(cluster)
     node = cluster.nodes[0]
     for failpoint in ('snapshot-written', 'new-cluster-has-rows', 'new-cluster-has-log'):
-        test.pawl_killed_at(failpoint, 'offline', 'recover', '--data', node.data, '--abandon', old)
+        test.pawl_killed_at(failpoint, 'offline', 'recover', '--resume', '--data', node.data,
+                            '--abandon', old)
     moves = 0  # each run gets one move further
     while not os.path.exists(node.path('former-1')) and moves < 20:
         test.pawl_killed_at('recovery-moved', 'offline', 'recover', '--data', node.data,

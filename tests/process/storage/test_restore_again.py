@@ -19,12 +19,13 @@ do:
 def _restore(test, node, backup, folder):
     node.kill()
     node.data = test.path(folder)
-    outcome = test.pawl_ok('-o', 'json', 'backup', 'restore', backup, '--data', node.data,
-                           '--name', node.name, '--peer', node.peer, '--client', node.client)
+    outcome = test.pawl_ok('-o', 'json', 'backup', 'restore', '--resume', backup,
+                           '--data', node.data, '--name', node.name, '--peer', node.peer,
+                           '--client', node.client)
     node.start()
     cluster = wait_until('its cluster', lambda: node.status().get('cluster'))
     assert outcome.json['newClusterId'] == cluster != outcome.json['clusterId']
-    assert outcome.json['paused'] is False and '--paused' in outcome.json['note']
+    assert outcome.json['paused'] is False and 'repeat what they did' in outcome.json['note']
     return outcome.json
 
 
@@ -67,7 +68,7 @@ def case_a_signal_during_the_pause_counts_only_before_its_deadline(test):
     test.pawl_ok('backup', 'create', test.path('backup'))
     node.kill()
     node.data = test.path('restored')
-    test.pawl_ok('backup', 'restore', test.path('backup'), '--paused', *node.words()[1:])
+    test.pawl_ok('backup', 'restore', test.path('backup'), *node.words()[1:])
     node.start()
     wait_until('the node', lambda: node.status().get('paused'))
 
@@ -83,7 +84,7 @@ def case_a_signal_during_the_pause_counts_only_before_its_deadline(test):
         return test.pawl_ok('-o', 'json', 'wf', 'show', name).json['status']
     assert status('timely') == 'waiting'
 
-    test.pawl_ok('cluster', 'resume')
+    test.pawl_ok('cluster', 'resume', '--yes')
     wait_until('the deadline', lambda: status('late') == 'faulted')
     assert status('timely') == 'completed'
 
@@ -96,7 +97,7 @@ def case_retention_waits_for_the_end_of_the_pause(test):
     test.pawl_ok('backup', 'create', test.path('backup'))
     node.kill()
     node.data = test.path('restored')
-    test.pawl_ok('backup', 'restore', test.path('backup'), '--paused', *node.words()[1:])
+    test.pawl_ok('backup', 'restore', test.path('backup'), *node.words()[1:])
     node.start()
     wait_until('the node', lambda: node.status().get('paused'))
 
@@ -104,5 +105,38 @@ def case_retention_waits_for_the_end_of_the_pause(test):
     time.sleep(13)
     test.pawl_ok('wf', 'show', 'old')
 
-    test.pawl_ok('cluster', 'resume')
+    test.pawl_ok('cluster', 'resume', '--yes')
     wait_until('the deletion', lambda: test.pawl('wf', 'show', 'old').code == 3)
+
+
+def case_a_restore_shows_what_can_repeat_before_it_does(test):
+    node = test.cluster(1).form().nodes[0]
+    tasks = {'one': '{call: work}', 'pay': '{call: pay, metadata: {pawl: {atMostOnce: true}}}',
+             'parent': '{run: {workflow: {namespace: default, name: one, version: 1.0.0}}}'}
+    for name, task in tasks.items():
+        test.pawl_ok('def', 'deploy', '-', stdin=f"""
+            document: {{dsl: 1.0.3, namespace: default, name: {name}, version: 1.0.0}}
+            do: [{name}-step: {task}]""")
+        test.pawl_ok('wf', 'start', name, '--id', name)
+    test.pawl_ok('auth', 'create', 'left-in-may', '--can', 'read', '--out', test.path('left.pawl'))
+    test.pawl_ok('backup', 'create', test.path('backup'))
+    node.kill()
+    node.data = test.path('restored')
+    test.pawl_ok('backup', 'restore', test.path('backup'), *node.words()[1:])
+    node.start()
+    wait_until('the node', lambda: node.status().get('paused'))
+
+    review = test.pawl('-o', 'json', 'cluster', 'resume')
+    assert review.code == 2
+    assert {run['workflowId']: run['steps'] for run in review.json['workflows']} == {
+        'pay': 'pay-step', 'parent': 'parent-step'}
+    assert 'left-in-may' in [each['name'] for each in review.json['credentials']]
+    text = test.pawl('cluster', 'resume').out
+    assert 'pay-step' in text and 'left-in-may' in text and node.status()['paused']
+
+    # An erasure is repeated before the work starts again.
+    test.pawl_ok('wf', 'terminate', 'one')
+    test.pawl_ok('batch', 'delete', '--query', '@workflowId = one', '--yes')
+    test.pawl_ok('cluster', 'resume', '--yes')
+    test.spawn('worker', test.words('run', '--type', 'pay', '--', 'echo', '1'))
+    test.pawl_ok('wf', 'result', 'pay')

@@ -20,8 +20,9 @@ def backed_up(test):
 
 def restore(test, node):
     shutil.rmtree(node.data, ignore_errors=True)
-    printed = test.pawl_ok('backup', 'restore', test.path('backup'), '--data', node.data,
-                           '--name', node.name, '--peer', node.peer, '--client', node.client).out
+    printed = test.pawl_ok('backup', 'restore', '--resume', test.path('backup'),
+                           '--data', node.data, '--name', node.name, '--peer', node.peer,
+                           '--client', node.client).out
     assert 'on this node only' in printed
     return node
 
@@ -41,7 +42,7 @@ def case_of_three_new_clusters_the_first_to_start_serves(test, command):
         if command == 'restore':
             restore(test, node)
         else:
-            test.pawl_ok('offline', 'recover', '--data', node.data, '--abandon', old)
+            test.pawl_ok('offline', 'recover', '--resume', '--data', node.data, '--abandon', old)
     earlier, first, later = cluster.nodes
     first.start()
     test.pawl_ok('wf', 'start', 'one')

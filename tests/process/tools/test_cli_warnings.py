@@ -63,10 +63,9 @@ def test_the_namespace_of_a_command(test):
     ('quota set events=8GiB', 'open=1 starts=5/90s burst=2 stored=10GiB payload=1500B dedup=30s'),
     ('quota set open=1', 'events=8GiB'),
     ('limit set pay key=.a each.running=2', """each.rate=5/s 'keys."a.b".weight=3'"""),
-    ('retention set 7d --definition job', '--failed=90d'),
     ("schedule set job:a --cron '0 0 29 2 *'",
      """--time-zone=Europe/Rome --overlap=skip --catch-up=300s '--input={"a":1}'"""),
-], ids=['quota', 'events', 'limit', 'retention', 'schedule'])
+], ids=['quota', 'events', 'limit', 'schedule'])
 def test_a_replacement_names_the_removed_settings(test, command, settings):
     test.use_node()
     test.deploy(JOB)

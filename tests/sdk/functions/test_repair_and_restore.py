@@ -155,7 +155,7 @@ def test_a_worker_that_was_stopped_for_a_restore_continues_from_the_backup(test)
     gateway.stop()
     node.kill()
     node.data = test.path('restored')
-    test.pawl_ok('backup', 'restore', test.path('backup'), *node.words()[1:])
+    test.pawl_ok('backup', 'restore', '--resume', test.path('backup'), *node.words()[1:])
     node.start()
     wait_until('its cluster', lambda: node.status().get('cluster'))
 

@@ -1,6 +1,7 @@
 /* CMD_BATCH_STEP: a batch comes to the next run that it means. One decision asks that run, counts
  * what came of it and moves the batch on: so no run is asked twice, and none is left out, whoever
  * leads. */
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/filter/filter.h"
@@ -19,6 +20,19 @@
 
 enum { REASONS_MAX = 10 };              /* that are told apart */
 #define BEHIND_US_MAX (uint64_t)1000000 /* what the rate allowed longer ago is not made up for */
+
+/* Returns whether the query asks for unsettled runs, and for no others. */
+static bool selects_unsettled(const struct filter *filter)
+{
+    if (filter->kind == FILTER_BOTH)
+        return selects_unsettled(filter->left) || selects_unsettled(filter->right);
+    if (filter->kind == FILTER_EITHER)
+        return selects_unsettled(filter->left) && selects_unsettled(filter->right);
+    return filter->kind == FILTER_COMPARE && filter->order == IS_EQUAL &&
+           (filter->subject == OF_UNSETTLED || filter->subject == OF_COMPENSATIONS ||
+            filter->subject == OF_OUTCOMES) &&
+           filter->value.boolean;
+}
 
 /* The run is still as the query wants it, and not left to its parent. */
 static enum pawl_error is_meant(struct decide *decide, const struct batch *batch,
@@ -87,6 +101,36 @@ static enum pawl_error token_key(struct decide *decide, const struct run *run,
     }
     return step.pointer.size > 0 ? wf_idempotency_key(decide->arena, run->id, &step, key_out)
                                  : PAWL_OK;
+}
+
+/* Nobody looks at the single runs of a batch, so it must not lose work that is owed, or the only
+ * link to a child. This follows the deletion, whose changes a rejection discards. */
+static enum pawl_error deletion_check(struct decide *decide, const struct batch *batch,
+                                      bool is_unsettled, enum pawl_error *refusal_out,
+                                      struct reason *reason_out)
+{
+    const struct msg_batch *asked = &batch->row.asked;
+    const struct descendants children =
+        decide->descendants != NULL ? *decide->descendants : (struct descendants){};
+    const struct filter *filter;
+    const char *text;
+    TRY(filter_read(asked->query, batch->row.begun_us, decide->arena, &filter, NULL));
+
+    /* An evaluation deletes nothing, so it still finds the children that the query matches. */
+    const bool leaves_children = children.remaining_count > 0 && decide->context->evaluated == NULL;
+    if ((is_unsettled || children.unsettled_count > 0) && !selects_unsettled(filter)) {
+        *reason_out = REASON(RUN_UNSETTLED);
+        text = "the run or a child has pending compensations or unknown outcomes";
+    } else if (leaves_children && !asked->control.leaves_children) {
+        *reason_out = REASON(CHILDREN_REMAIN);
+        text = "child workflows of the run would remain";
+    } else {
+        return PAWL_OK;
+    }
+
+    wf_decision_forget(decide);
+    *refusal_out = diag_fail(&decide->decision->diag, PAWL_E_CONFLICT, "%s", text);
+    return PAWL_OK;
 }
 
 /* Narrows a retry or a skip to the one place at which the run has stopped, or to the one with the
@@ -274,14 +318,17 @@ static enum pawl_error run_take(struct decide *decide, struct batch *batch)
         progress->passed_count++;
         return PAWL_OK;
     }
+
+    const uint8_t act = batch->row.asked.control.act;
+    const bool deletes = act == CONTROL_DELETE || act == CONTROL_DELETE_WITH_CHILDREN;
     TRY(run_ask(decide, batch, &refusal, &stable));
+    if (deletes && refusal == PAWL_OK && decide->context->level >= LEVEL_WHOLE_ERASURES)
+        TRY(deletion_check(decide, batch, is_unsettled, &refusal, &stable));
     progress->due_us = (progress->due_us > behind_us ? progress->due_us : behind_us) + interval_us;
     if (refusal != PAWL_OK)
         return refusal_count(decide, progress, reason_take(decide, refusal), stable);
     progress->done_count++;
 
-    const uint8_t act = batch->row.asked.control.act;
-    const bool deletes = act == CONTROL_DELETE || act == CONTROL_DELETE_WITH_CHILDREN;
     if (deletes)
         progress->children.unsettled_count +=
             is_unsettled + (decide->descendants != NULL ? decide->descendants->unsettled_count : 0);

@@ -1,5 +1,6 @@
 /* Rules for how long runs are kept that have ended. A run finds them when it ends; those that had
  * ended before are found beside the loop, and come here in pieces. */
+#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -33,6 +34,46 @@ static enum pawl_error wanted_check(struct decide *decide)
     return PAWL_OK;
 }
 
+/* Returns the rule that applies to the definition unless retention is suspended, or no periods. */
+static struct retention_rule rule_find(const struct list *list, struct bytes definition)
+{
+    const struct retention_rule *rules = list->elements;
+    struct retention_rule usual = {};
+    for (size_t i = 0; i < list->count; i++) {
+        if (bytes_equal(rules[i].definition, definition))
+            return rules[i];
+        if (rules[i].definition.size == 0)
+            usual = rules[i];
+    }
+    return usual;
+}
+
+/* A request that states no period for failed runs keeps theirs, unless the new one covers it. */
+static uint64_t failed_period_s(const struct msg_retention *wanted, const struct list *before)
+{
+    const uint64_t former_s = rule_find(before, wanted->definition).keep_failed_s;
+    if (wanted->keep_failed_s != 0 || wanted->keep_s == 0 || former_s < wanted->keep_s)
+        return wanted->keep_failed_s;
+    return former_s;
+}
+
+/* Whoever limits one definition relies on that deadline, which a suspension would ignore. A rule
+ * may still grow, as it must before some suspensions end. */
+static enum pawl_error suspension_check(struct decide *decide, const struct retention_row *row)
+{
+    const struct msg_retention *wanted = &decide->command->retention;
+    const uint64_t former_us = rule_find(&row->rules, wanted->definition).keep_us;
+    const bool is_shorter =
+        wanted->keep_s != 0 && (former_us == 0 || wanted->keep_s * 1000000 < former_us);
+    if (!row->is_suspended || wanted->is_removed || wanted->definition.size == 0 || !is_shorter ||
+        decide->context->level < LEVEL_WHOLE_ERASURES)
+        return PAWL_OK;
+    return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                     "the namespace archives its workflows, so this rule would delete none; "
+                     "nothing was changed; move the definition to another namespace, or stop "
+                     "archiving and resume retention");
+}
+
 /* The rules with the one that is wanted, in its place or behind the others. */
 static enum pawl_error rules_make(struct decide *decide, const struct list *before,
                                   struct list *rules_out)
@@ -49,7 +90,7 @@ static enum pawl_error rules_make(struct decide *decide, const struct list *befo
     if (!wanted->is_removed)
         rules[count++] = (struct retention_rule){.definition = wanted->definition,
                                                  .keep_us = wanted->keep_s * 1000000,
-                                                 .keep_failed_s = wanted->keep_failed_s};
+                                                 .keep_failed_s = failed_period_s(wanted, before)};
     if (count > RULES_MAX)
         return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
                          "a namespace can have at most %d rules", RULES_MAX);
@@ -64,6 +105,7 @@ static enum pawl_error row_change(struct decide *decide, struct bytes namespace_
     const bool suspends = change == RETENTION_SUSPEND;
     const char *reason = "";
     if (change == RETENTION_RULE) {
+        TRY(suspension_check(decide, row));
         TRY(rules_make(decide, &row->rules, &row->rules));
     } else if (row->is_suspended != suspends) {
         row->is_suspended = suspends;

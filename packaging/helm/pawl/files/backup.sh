@@ -14,13 +14,17 @@ trap 'exit 143' TERM
 
 name=${BACKUP_NAME}_$(date -u +%Y%m%dT%H%M%SZ) suffix=''
 series=.pawl status=0
-pawl backup create "$work/backup" || status=$?
+# PAWL_FILES is set only for a claim. An older image has no option to omit a bucket's files.
+omit=()
+[[ -n ${PAWL_FILES-} || $(pawl backup create --help) != *--without-files* ]] ||
+    omit=(--without-files)
+pawl backup create "$work/backup" "${omit[@]}" || status=$?
 if ((status == 0)); then
-    pawl -o json backup verify "$work/backup" | tee "$work/report"
+    pawl -o json backup verify "$work/backup" "${omit[@]}" | tee "$work/report"
 else
     # A backup without all its files is stored too, in a series of its own, but the job fails.
     [[ -e $work/backup.missing-files ]] || exit "$status"
-    TMPDIR=$work pawl -o json backup verify - <"$work/backup.missing-files" | tee "$work/report"
+    pawl -o json backup inspect - <"$work/backup.missing-files" | tee "$work/report"
     series=.missing-files
 fi
 

@@ -26,9 +26,11 @@ decrypt() {
 
 # pawld takes the node's name and addresses from the environment.
 restore=(pawl backup restore --data "$PAWLD_DATA")
-# A restore is also the way back to an older image, which does not have this option.
-[[ $(pawl backup restore --help) != *--once* ]] || restore+=(--once)
-[[ $BACKUP_PAUSED != true ]] || restore+=(--paused)
+# A restore is also the way back to an older image, which does not have these options.
+help=$(pawl backup restore --help)
+[[ $help != *--once* ]] || restore+=(--once)
+[[ $BACKUP_RESUME == true || $help != *--paused* ]] || restore+=(--paused)
+[[ $BACKUP_RESUME != true || $help != *--resume* ]] || restore+=(--resume)
 
 if [[ ${BACKUP_RESTORE%.age} == *.tar ]]; then
     fetch | decrypt | tar --extract --directory "$BACKUP_SCRATCH"

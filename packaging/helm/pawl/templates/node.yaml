@@ -37,7 +37,7 @@ spec:
       {{- $variables := dict "BACKUP_RESTORE" $restore "PAWLD_DATA" "/var/lib/pawl"
         "BACKUP_IDENTITY" "/etc/pawl/age/identity" "BACKUP_SCRATCH" "/mnt/pawl-restore"
         "BACKUP_STORE" (ternary "/mnt/pawl-files" "" (eq (include "pawl.fileStore" .) "claim"))
-        "BACKUP_PAUSED" ($backup.paused | default false | toString) }}
+        "BACKUP_RESUME" ($backup.resume | default false | toString) }}
       {{- $_ := set $values "env" (concat ($node.env | default list) ($backup.env | default list)
         | uniq) }}
       {{- $init := list . "node" $values (merge $variables $env) }}
