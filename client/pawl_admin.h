@@ -115,6 +115,9 @@ struct pawl_control {
  * already has is harmless. A pause does not reach children, and does not stop deadlines. Returns
  * PAWL_E_CONFLICT if the operation is not possible now; the detail gives the cause and a remedy.
  *
+ * A cancel that comes too late for the run of a function ends the workflow at its next
+ * continuation. Its answer has `kept`.
+ *
  * A fork leaves the original unchanged, and answers for the new run. Every call with a new
  * request id creates another fork. It returns PAWL_E_EXISTS if the new workflow id has an open
  * run.

@@ -12,6 +12,7 @@
 #include "workflow/rows/find.h"
 #include "workflow/rows/state.h"
 #include "workflow/rows/values/patch.h"
+#include "workflow/run/cancels/stopping.h"
 #include "workflow/run/decision/operations.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/recovery/commit.h"
@@ -229,13 +230,39 @@ static void check_timer(struct check *check, uint64_t due_us, uint32_t number, e
     assert(number <= check->row.timer_last);
 }
 
+static bool is_behind_child(const struct check *check, const struct token_row *row)
+{
+    const struct run run = {.row = check->row, .definition = check->definition};
+    const struct token token = {.frames = row->frames.elements,
+                                .frame_count = (uint32_t)row->frames.count};
+    return run.row.stopping.children.count > 0 &&
+           wf_stopping_obstacle(
+               &run, &token, wf_task_in(run.definition, &run.row, token_row_top(row), row->task)) !=
+               NULL;
+}
+
+/* An open run has a timer that ends its wait for the oldest stopping child. */
+static void check_stopping(struct check *check, bool is_open)
+{
+    const struct stopping *stopping = &check->row.stopping;
+    const struct stopping_child *children = stopping->children.elements;
+    assert((stopping->timer != 0) == (is_open && stopping->children.count > 0));
+    assert(stopping->due_us == (stopping->timer != 0 ? children[0].due_us : 0));
+    if (stopping->timer != 0)
+        check_timer(check, stopping->due_us, stopping->timer, TIMER_TIMEOUT);
+
+    assert(!check->row.is_stop_awaited || !wf_has_stopped(&check->row));
+    assert(!check->row.is_cancel_kept || check->definition->is_code);
+}
+
 /* What has fired while the run is paused has no timer any more. */
 static void check_own_timer(struct check *check, const struct token_row *token,
                             enum timer_kind kind)
 {
     if (token->timer == 0)
         assert(run_is_suspended(&check->row) || run_holds_operations(&check->row) ||
-               token_row_is_frozen(token) || token->halt.kind == HALT_INCIDENT);
+               token_row_is_frozen(token) || token->halt.kind == HALT_INCIDENT ||
+               (kind == TIMER_CONTINUE && is_behind_child(check, token)));
     else
         check_timer(check, token->due_us, token->timer, kind);
 }
@@ -702,6 +729,7 @@ void wf_check(struct engine *engine, const struct view *view, struct id128 run)
     check_values(&check);
     check_arrivals(&check);
     check_undos(&check);
+    check_stopping(&check, is_open);
     check_versions(&check);
     check_incidents(&check);
     check_journal(&check);

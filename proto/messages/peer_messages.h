@@ -22,6 +22,8 @@ enum {
     LEVEL_MEANT_MESSAGES = 17, /* a used event stops a wait, and an unfit message is listed */
     LEVEL_KEPT_STARTS = 17,    /* a start without a caller waits, is held or is listed */
     LEVEL_KEPT_PLACES = 17,    /* a limit counts revoked steps, and a run's own version sets it */
+    LEVEL_AWAITED_STOPS = 17,  /* a parent waits until a cancelled child has stopped */
+    LEVEL_KEPT_CANCELS = 17,   /* a late cancel is kept, and a late replacement is rejected */
     LEVEL_GUARDED_WRITES = 17, /* a write that states nothing stops before it is repeated */
     LEVEL_DELAYED_STARTS = 17, /* a start can name its time */
     LEVEL_OVERDUE_RUNS = 17,   /* a repair after the workflow's deadline needs a renewal */

@@ -42,6 +42,10 @@
 #define DETAIL_TIMER_BREAKER      "breaker-open"
 #define DETAIL_TIMER_DRAIN        "drain"
 #define DETAIL_TIMER_WAKE         "wake"
+#define DETAIL_TIMER_CHILD_STOP   "child-stop"
+
+/* child-stopped */
+#define DETAIL_COMPENSATION_KEPT "compensation kept"
 
 /* drain-started: what follows the drain */
 #define DETAIL_DRAIN_CANCEL  "cancel"

@@ -147,7 +147,7 @@ pawl_test(workflow_deadlines_test SOURCES recovery/deadlines_test.c recovery/ste
   support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_note_rule_test SOURCES recovery/note_rule_test.c ROOMS workflow)
 foreach(part turns operations entities cancel width context arguments fresh_state lineage runtimes
-             endings misdelivery lost_results own_settlements)
+             endings misdelivery lost_results own_settlements stopping)
   pawl_test(workflow_code_${part}_test SOURCES code/${part}_test.c code/function.c support/driver.c
     ROOMS workflow LIBRARIES support_workflow)
 endforeach()

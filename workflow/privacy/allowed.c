@@ -164,7 +164,7 @@ static const struct allowed incidents = {
 static const struct allowed run = {
     .shown = "namespace,workflowId,run,definition,version,status,startedAt,endedAt,"
              "parent,queuedBehind,nextRun,continuedAs,committed,priority,position,due,"
-             "startAt,unknownOutcomes,noteCount",
+             "startAt,cancelKept,unknownOutcomes,noteCount",
     .masked = "input,output,state",
     .nested = {{"fault", &fault},
                {"positions", &position},
@@ -315,7 +315,7 @@ static const struct allowed listed_step = {.shown = "task,incident,type,count"};
 static const struct allowed remark = {.shown = "reason,kind,message,task,title,dueAt,renewable"};
 
 static const struct allowed control_result = {
-    .shown = "run,workflowId,status,toUndo,limitAt,children,draining,committed,"
+    .shown = "run,workflowId,status,toUndo,limitAt,children,draining,committed,kept,"
              "unknownOutcomes,noteCount,deletedChildCount,remainingChildCount,"
              "discardedSignals,discardedCompensations,unsettledChildCount,"
              "renewedCompensations,outdatedCompensations,version,dataUnchecked,"

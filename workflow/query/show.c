@@ -449,6 +449,7 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
     parent_pack(out, &run->row);
     queue_pack(out, &run->row);
     pack_optional_flag(out, "committed", run->row.has_committed);
+    pack_optional_flag(out, "cancelKept", run->row.is_cancel_kept);
     if (run->row.priority != 0)
         pack_pair_unsigned(out, "priority", run->row.priority);
     TRY(query_attributes_pack(query, run));

@@ -21,6 +21,7 @@
 #include "workflow/rows/derived/note.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/attempts/runtime_change.h"
+#include "workflow/run/cancels/stopping.h"
 #include "workflow/run/decision/fault_summary.h"
 #include "workflow/run/decision/operations.h"
 #include "workflow/run/eval/cache.h"
@@ -425,12 +426,42 @@ static enum pawl_error event_tell(struct search *search, const struct token_row 
     return wait->detail.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
+static enum pawl_error stopping_tell(struct search *search, const struct task *task,
+                                     const struct stopping_child *child)
+{
+    struct wait *wait = wait_add(search, WAIT_FOR_CHILD);
+    wait->task = task->pointer;
+    wait->session = child->id;
+    wait->due_us = child->due_us;
+    return child_tell(search, child->id, wait);
+}
+
+static enum pawl_error parked_tell(struct search *search, const struct token_row *row)
+{
+    const struct run run = {.row = search->run->row, .definition = search->definition};
+    if (run.row.stopping.children.count == 0 || branch_parked_move(row) != MOVE_ENTER)
+        return time_tell(search, row, WAIT_FOR_TURN);
+
+    const struct token token = {
+        .row = *row, .frames = row->frames.elements, .frame_count = (uint32_t)row->frames.count};
+    const struct task *task = wf_task_in(run.definition, &run.row, token_row_top(row), row->task);
+    const struct stopping_child *child = wf_stopping_obstacle(&run, &token, task);
+    return child != NULL ? stopping_tell(search, task, child)
+                         : time_tell(search, row, WAIT_FOR_TURN);
+}
+
 /* The first token of a function that has no turn step. */
 static enum pawl_error function_tell(struct search *search, const struct code_row *code)
 {
     struct buffer *out = search->query->scratch;
     const size_t begin = out->size;
     struct node_elements types = node_elements_of(code->signals);
+
+    const struct list *stopping = &search->run->row.stopping.children;
+    if (code->ending != ENDING_NONE)
+        return stopping->count > 0 ? stopping_tell(search, search->definition->tasks[CODE_FUNCTION],
+                                                   stopping->elements)
+                                   : PAWL_OK;
 
     /* A clean-up can wait for an operation that a failure has ended. Only its timeout is left. */
     const uint64_t due_us = clean_up_due_us(&search->run->row);
@@ -601,7 +632,7 @@ static enum pawl_error state_tell(struct search *search, const struct token_row 
         TRY(time_tell(search, token, WAIT_FOR_RETRY));
         return advice_for_retry(&search->adviser, token, &search->waits[search->count - 1]);
     case BRANCH_PARKED:
-        return time_tell(search, token, WAIT_FOR_TURN);
+        return parked_tell(search, token);
     case BRANCH_LISTENING:
         return search->definition->is_code && token == search->run->row.tokens.elements
                    ? function_tell(search, run_code(&search->run->row))

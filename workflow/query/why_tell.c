@@ -238,7 +238,12 @@ static void child_tell(struct teller *teller, const struct wait *wait)
     note(teller, named_string("child", id));
     note(teller, named_text("blockedWorkflow", wait->place));
     note(teller, named_text("incidentKind", wait->incident_kind));
-    say(teller, "its child workflow %s has not finished", id);
+    if (wait->due_us != 0) {
+        say(teller, "it waits for its cancelled child workflow %s to stop, for at most ", id);
+        say_time(teller, until(teller, wait->due_us));
+    } else {
+        say(teller, "its child workflow %s has not finished", id);
+    }
     if (wait->since_us != 0) {
         say(teller, " for ");
         say_time(teller, since(teller, wait->since_us));

@@ -54,6 +54,8 @@ static const char *const event_names[EV_COUNT] = {
     [EV_DRAIN_STARTED] = "drain-started",
     [EV_TURN_ACCEPTED] = "turn-accepted",
     [EV_SIGNAL_REJECTED] = "signal-rejected",
+    [EV_CHILD_STOPPED] = "child-stopped",
+    [EV_CONTINUATION_DROPPED] = "continuation-dropped",
 };
 
 const char *event_name(uint8_t kind)

@@ -58,6 +58,8 @@ enum event_kind {
     EV_HUMAN_TASK_REASSIGNED,
     EV_TURN_ACCEPTED, /* `attempt` is its number; its row has the rest (rows/code/code_row.h) */
     EV_SIGNAL_REJECTED,
+    EV_CHILD_STOPPED,        /* `session` is the child (run/cancels/stopping.h) */
+    EV_CONTINUATION_DROPPED, /* by a kept cancel; `value` is the input of the next run */
     EV_COUNT,
 };
 /* "workflow-started" and so on. */

@@ -90,6 +90,9 @@ enum wf_mutant {
     WF_MUTANT_EFFECT_HIDDEN,     /* only the last branch of a child can forbid its repetition */
     WF_MUTANT_CANCEL_DROPPED,    /* a deferred cancel is dropped although it is due */
     WF_MUTANT_HOLD_KEPT,         /* the branches stay parked when a deferred cancel is too late */
+    WF_MUTANT_STOP_UNAWAITED,    /* work starts while a cancelled child is still stopping */
+    WF_MUTANT_STOP_OWED,         /* a child that has stopped without work keeps a compensation */
+    WF_MUTANT_STOP_FORGETS_WORK, /* one that has left work loses it */
     WF_MUTANT_HEIR_EMPTY,        /* a fork drops the compensations that it takes over */
     WF_MUTANT_CATCH_FORGOTTEN,   /* a write starts although a caught failure is in doubt */
     WF_MUTANT_LOSS_NOTED,        /* work that has taken effect unseen is only a note */

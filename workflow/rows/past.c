@@ -23,5 +23,5 @@ bool event_is_from_outside(const struct journal_event *event)
            event->kind == EV_STEP_HANDED_OVER || event->kind == EV_STEP_DETACHED ||
            event->kind == EV_LEASE_LOST || event->kind == EV_TIMER_FIRED ||
            event->kind == EV_CONTROLLED || event->kind == EV_EVENT_RECEIVED ||
-           event->kind == EV_EVENT_TAKEN;
+           event->kind == EV_EVENT_TAKEN || event->kind == EV_CHILD_STOPPED;
 }

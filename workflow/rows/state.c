@@ -190,9 +190,21 @@ static const struct field pending_undo_fields[] = {
     FIELD(struct pending_undo, commit_mark, 21, FIELD_U32),
     FIELD(struct pending_undo, precedes_commit, 22, FIELD_BOOL),
     FIELD(struct pending_undo, commits_workflow, 23, FIELD_BOOL),
+    FIELD(struct pending_undo, cancelled_child, 24, FIELD_U8),
 };
 static const struct schema schema_pending_undo =
     SCHEMA("pending-undo", struct pending_undo, pending_undo_fields);
+
+static const struct field stopping_child_fields[] = {
+    FIELD(struct stopping_child, id, 1, FIELD_ID),
+    FIELD(struct stopping_child, due_us, 2, FIELD_U64),
+    FIELD(struct stopping_child, task, 3, FIELD_U32),
+    FIELD(struct stopping_child, item, 4, FIELD_BINARY),
+    FIELD(struct stopping_child, operation, 5, FIELD_U32),
+    FIELD(struct stopping_child, is_named, 6, FIELD_BOOL),
+};
+static const struct schema schema_stopping_child =
+    SCHEMA("stopping-child", struct stopping_child, stopping_child_fields);
 
 static const struct field checkpoint_fields[] = {
     FIELD(struct checkpoint, number, 1, FIELD_U32),
@@ -441,6 +453,12 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, stopped_deadline_us, 107, FIELD_U64),
     FIELD(struct run_row, baggage, 110, FIELD_STRING),
     FIELD(struct run_row, parent_workflow_id, 111, FIELD_STRING),
+    FIELD(struct run_row, stopping.children, 112, FIELD_MESSAGE, .is_list = true,
+          .schema = &schema_stopping_child),
+    FIELD(struct run_row, stopping.due_us, 113, FIELD_U64),
+    FIELD(struct run_row, stopping.timer, 114, FIELD_U32),
+    FIELD(struct run_row, is_stop_awaited, 115, FIELD_BOOL),
+    FIELD(struct run_row, is_cancel_kept, 116, FIELD_BOOL),
     FIELD(struct run_row, begun_index, 117, FIELD_U64),
     FIELD(struct run_row, warned, 124, FIELD_BINARY),
 };
@@ -618,6 +636,7 @@ static const struct field errand_fields[] = {
     FIELD(struct errand, is_irrevocable, 31, FIELD_BOOL),
     FIELD(struct errand, baggage, 35, FIELD_STRING),
     FIELD(struct errand, workflow_id, 36, FIELD_STRING),
+    FIELD(struct errand, is_stopping, 40, FIELD_BOOL),
     FIELD(struct errand, task, 47, FIELD_STRING),
     FIELD(struct errand, kept_run, 60, FIELD_ID),
 };

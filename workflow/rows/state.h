@@ -330,6 +330,13 @@ struct live_value {
     uint32_t pin_count; /* references from operations that are paged out (code/pages.h) */
 };
 
+/* What the compensation of a child stands for (run/cancels/stopping.h). */
+enum cancelled_child {
+    CHILD_NOT_CANCELLED = 0, /* or it is that of a step, or older than cluster version 17 */
+    CHILD_STOPPING = 1,      /* nothing, unless the child turns out to leave work */
+    CHILD_LEFT_WORK = 2,
+};
+
 struct pending_undo {
     uint32_t number;
     uint32_t task;      /* of the run's version now */
@@ -341,13 +348,30 @@ struct pending_undo {
     bool is_partial;    /* with `is_unknown`: a step of its function is known to have completed */
     bool is_in_doubt;   /* it was interrupted after an attempt that may have taken effect */
     bool is_counted;    /* its work was abandoned, and the list of unknown outcomes was full */
-    bool precedes_commit; /* see run/commits/narrow_commit.h */
-    bool was_started;     /* not stored: in this decision, or in the history that a fork replays */
+    bool precedes_commit;    /* see run/commits/narrow_commit.h */
+    uint8_t cancelled_child; /* enum cancelled_child */
+    bool was_started; /* not stored: in this decision, or in the history that a fork replays */
 
     /* It compensates nothing, but stands for a committing step in doubt (run/recovery/commit.h). */
     bool is_commit;
     bool commits_workflow; /* as in the step that it stands for */
     uint32_t commit_mark;  /* the commit covers compensations with higher numbers */
+};
+
+/* A cancelled child that its parent waits for (run/cancels/stopping.h). */
+struct stopping_child {
+    struct id128 id;    /* as in the `session` of its step */
+    uint64_t due_us;    /* when the wait ends */
+    uint32_t task;      /* of its call in a definition; 0: a migration has removed that task */
+    struct bytes item;  /* as in its compensation */
+    uint32_t operation; /* of a function: only those with higher IDs wait */
+    bool is_named;      /* that function has chosen its workflow ID */
+};
+
+struct stopping {
+    struct list children; /* struct stopping_child, the oldest first */
+    uint64_t due_us;      /* of the timer for the first one; a finished run has no timer */
+    uint32_t timer;
 };
 
 /* The run that has started another one with a step, if it waits for its end. */
@@ -502,7 +526,10 @@ struct run_row {
     bool has_committed;         /* it or a child has made work final; from cluster version 15 */
     uint8_t no_return;          /* enum no_return */
     bool is_cancel_deferred;    /* with `is_held`; see run/execute/deferred_cancel.h */
-    uint32_t question_incident; /* which that cancel has raised outside any branch; 0: none */
+    bool is_cancel_kept;        /* see run/cancels/kept_cancel.h */
+    bool is_stop_awaited;       /* its parent lists it as stopping */
+    struct stopping stopping;   /* from cluster version 17 on, like those two */
+    uint32_t question_incident; /* of a deferred cancel, outside any branch; 0: none */
     uint32_t question_undo;     /* the pending commit about which that incident asks */
     bool is_question_attended;  /* like `is_attended` of a token */
     bool has_taken;             /* events: which, TABLE_TAKEN says */
@@ -681,6 +708,7 @@ enum errand_kind {
     ERRAND_DELETE = 7,    /* `value` has the run IDs of descendants of a deleted run */
     ERRAND_OUTCOMES = 8,  /* the `unknown_count` of the run `child` has changed */
     ERRAND_ANSWER = 9,    /* to itself: an incident about that step, or any, may be answered */
+    ERRAND_STOPPED = 10,  /* the cancelled child has stopped */
 };
 
 /* What one run wants of another: decided for that one as a command of its own, in the same turn. */
@@ -702,6 +730,7 @@ struct errand {
     bool is_irrevocable;          /* likewise; only such a child reports RUN_RUNNING */
     bool leaves_undos;            /* REPORT: what it has done could be undone */
     bool leaves_work;             /* REPORT: some of it cannot be compensated */
+    bool is_stopping;             /* CANCEL, REPORT: its parent lists it as stopping */
     bool repeats;                 /* RETRY: as in struct msg_control */
     struct id128 kept_run;        /* TERMINATE: it keeps its places until then (slots/kept.h) */
     uint32_t unknown_before, unknown_count; /* OUTCOMES */

@@ -12,12 +12,15 @@ export const app = express();
 
 const onlyOnce = { onConflict: 'use-existing', onReuse: 'reject' } as const;
 
-/** Returns a handler for a promise's error that ignores these codes. */
-function except(...codes: string[]) {
+/** Returns a handler for a promise's error that ignores these reasons. */
+function except(...reasons: string[]) {
   return (error: unknown): void => {
-    if (!(error instanceof PawlError && codes.includes(error.code))) throw error;
+    if (!(error instanceof PawlError && reasons.includes(error.reason))) throw error;
   };
 }
+
+// The job is over. Any other rejection of a cancel means that the job goes on.
+const finished = ['run-finished', 'run-not-resumable'];
 
 app.put('/teams/:team', express.json(), async ({ params: { team: id }, body }, response) => {
   const { email, plan } = body ?? {};
@@ -32,9 +35,12 @@ app.put('/teams/:team', express.json(), async ({ params: { team: id }, body }, r
   if (plan === 'free') {
     await client
       .start(trial, { id: `trial-${id}`, input: id, ...onlyOnce })
-      .catch(except('EXISTS'));
+      .catch(except('workflow-exists'));
   } else {
-    await client.workflow(`trial-${id}`).cancel().catch(except('NOT_FOUND', 'CONFLICT'));
+    await client
+      .workflow(`trial-${id}`)
+      .cancel()
+      .catch(except('workflow-not-found', ...finished));
   }
   return response.sendStatus(204);
 });
@@ -52,7 +58,7 @@ app.put('/teams/:team/documents/:id', anyText, async ({ params, body }, response
   const input = { documentId, teamId, plan: team.plan };
   await client
     .start(convert, { id: `convert-${documentId}`, input, ...onlyOnce })
-    .catch(except('EXISTS'));
+    .catch(except('workflow-exists'));
   await client
     .workflow(`digest-${teamId}`)
     .signalWithStart(uploaded, documentId, { definition: digest, input: teamId, id: documentId });
@@ -65,7 +71,10 @@ app.get('/documents/:id', async ({ params }, response) => {
 });
 
 app.delete('/documents/:id/conversion', async ({ params }, response) => {
-  await client.workflow(`convert-${params.id}`).cancel().catch(except('CONFLICT'));
+  await client
+    .workflow(`convert-${params.id}`)
+    .cancel()
+    .catch(except(...finished));
   response.sendStatus(202);
 });
 

@@ -95,6 +95,7 @@ static void result_print(struct bytes answer, bool is_cancel, const char *hint)
     const struct bytes warning = value_map_part(answer, BYTES_LITERAL("warning"));
     const bool is_deferred = bytes_equal(value_map_string(warning, BYTES_LITERAL("reason")),
                                          BYTES_LITERAL("cancel-deferred"));
+    const bool is_kept = value_map_is_true(answer, BYTES_LITERAL("kept"));
     if (value_map_string(answer, BYTES_LITERAL("from")).size > 0) {
         told_fork(answer);
         return;
@@ -105,6 +106,8 @@ static void result_print(struct bytes answer, bool is_cancel, const char *hint)
         printf(", on version %.*s", (int)version.size, (const char *)version.data);
     if (is_deferred)
         printf(", and waits for the outcome of its committing step");
+    else if (is_kept)
+        printf(", and goes forward, because it has passed its point of no return");
     else if (draining > 0)
         printf(is_cancel ? ", and finishes after %lld running %s"
                          : ", and waits for %lld running %s",
@@ -124,7 +127,9 @@ static void result_print(struct bytes answer, bool is_cancel, const char *hint)
     else if (version.size > 0 && bytes_equal(status, BYTES_LITERAL("faulted")))
         printf("; %s", hint);
     putchar('\n');
-    if (value_map_is_true(answer, BYTES_LITERAL("committed")))
+    if (is_kept)
+        puts("the cancel is kept, so the workflow does not continue as a new run");
+    else if (value_map_is_true(answer, BYTES_LITERAL("committed")))
         puts(
             "the cancel is too late for the work that it has committed, but compensates any other");
     if (value_map_is_true(answer, BYTES_LITERAL("dataUnchecked")))

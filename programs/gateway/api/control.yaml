@@ -402,6 +402,11 @@ components:
           description: >-
             The cancel came too late for work that a commit has made final. While `draining` is
             present, that can still happen, and the finished workflow then has this field.
+        kept:
+          type: boolean
+          description: >-
+            The cancel is too late for this run of a function, or may turn out to be. The run then
+            goes forward, and ends as cancelled instead of continuing as a new one.
         unknownOutcomes:
           type: integer
           description: The number of steps with an unknown outcome so far. `why` lists them.

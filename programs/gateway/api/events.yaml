@@ -202,7 +202,7 @@ components:
              incident-raised, incident-resolved, operator-request, listen-started, event-received,
              event-consumed, event-dropped, event-emitted, start-rejected, definition-deployed,
              clock-jumped, reply-sent, event-forwarded, drain-started, turn-accepted,
-             signal-rejected]
+             signal-rejected, child-stopped, continuation-dropped]
       x-values:
         step-handed-out: step-dispatched
         undo-completed: compensation-step-completed

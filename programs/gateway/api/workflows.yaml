@@ -456,6 +456,9 @@ components:
           description: >-
             A commit has made work of the run or of a finished child final, so a cancel does not
             reverse that work.
+        cancelKept:
+          type: boolean
+          description: A cancel has come too late, and ends the workflow at its next continuation.
         baggage: {type: string, description: The W3C baggage with which the run was started.}
         acceptedArguments:
           type: array

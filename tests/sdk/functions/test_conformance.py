@@ -174,6 +174,23 @@ def test_a_cancel_during_a_committing_step_comes_too_late(play, language):
 
 
 @pytest.mark.parametrize('language', peers.LANGUAGES)
+def test_a_cancel_that_comes_too_late_ends_the_workflow_at_its_continuation(play, language):
+    program = [step('ship', commit=True), sleep(HOUR), step('bill'), op('continue', step('next'))]
+    run = play(language, Scenario(program, None, CANCEL))
+    assert (run.outcome.status, run.outcome.effects) == ('cancelled', ['ship', 'bill'])
+
+
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+def test_a_clean_up_follows_that_of_the_cancelled_child(play, language):
+    def cleaned_up(work, *last):
+        return op('try', work, cancelled=[op('shield', *last)])
+
+    child = op('child', cleaned_up(sleep(HOUR), sleep(MINUTE), step('stop')))
+    run = play(language, Scenario([cleaned_up(child, step('delete'))], None, CANCEL))
+    assert (run.outcome.status, run.outcome.effects) == ('cancelled', ['stop', 'delete'])
+
+
+@pytest.mark.parametrize('language', peers.LANGUAGES)
 def test_a_continuation_can_be_cancelled_again(play, language):
     rest = op('continue', step('next', compensate=True), sleep(HOUR))
     run = play(language, Scenario([step('ship', commit=True), rest], None, CANCEL))

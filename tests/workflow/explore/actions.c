@@ -331,8 +331,20 @@ static bool quarantine(struct state *state, uint8_t run)
     return is_accepted;
 }
 
+static bool ends_wait_for_child(struct state *state, struct bytes timer_key)
+{
+    uint64_t due_us;
+    struct id128 id;
+    uint32_t number;
+    struct run_row row;
+    return key_timer_parse(timer_key, &due_us, &id, &number) &&
+           state_header(state, books_run(&state->books, id), &state->stage->arena, &row) &&
+           row.stopping.timer == number;
+}
+
 static bool timer_fire(struct state *state, const struct action *action)
 {
+    state->books.is_impatient |= ends_wait_for_child(state, action->timer_key);
     if (timer_key_due_us(action->timer_key) > state->now_us)
         state->now_us = timer_key_due_us(action->timer_key);
     state->books.is_forced |= action->kind == ACTION_TIMEOUT;

@@ -192,8 +192,8 @@ static uint64_t calls_sum(uint64_t sum, const struct calls *calls)
 
 uint64_t books_fingerprint(const struct books *books)
 {
-    const uint8_t flags[] = {books->is_troubled, books->is_forced, books->is_steered,
-                             books->needs_operator, books->is_signalled};
+    const uint8_t flags[] = {books->is_troubled,    books->is_forced,    books->is_steered,
+                             books->needs_operator, books->is_signalled, books->is_impatient};
     uint64_t sum = fingerprint_text(0, bytes_of(flags, sizeof flags));
     for (const struct known_run *run = books->runs; run < books->runs + books->run_count; run++) {
         const uint8_t facts[] = {run->parent,

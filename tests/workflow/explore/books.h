@@ -95,6 +95,7 @@ struct books {
     bool is_forced;      /* a timeout, a defect or an operator may have ended what was running */
     bool is_steered;     /* an operator has changed which tasks run */
     bool is_signalled;
+    bool is_impatient;            /* a run has stopped waiting for a cancelled child */
     struct work works[WORKS_MAX]; /* in the order of their first dispatch */
 };
 

@@ -116,6 +116,19 @@ static void closing_judge(const struct state *state, const struct work *closing)
     }
 }
 
+/* An operator can continue a child that has failed, and no compensation waits for one that goes
+ * forward. */
+static void children_judge(const struct state *state, uint8_t run)
+{
+    const struct books *books = &state->books;
+    for (uint8_t child = 0; child < books->run_count && !books->is_impatient; child++) {
+        const struct known_run *known = &books->runs[child];
+        if (known->parent == run && run_status_is_open(known->status) && !known->was_suspended &&
+            !books->is_steered && !has_passed_point(books, child))
+            state_fail(state, "early: the closing work starts while r%u is still stopping", child);
+    }
+}
+
 static void dispatch_judge(const struct state *state, const struct work *work,
                            const struct msg_handout *handout)
 {
@@ -130,8 +143,10 @@ static void dispatch_judge(const struct state *state, const struct work *work,
         work_fail(state, work, "merged: other work has the same key");
     if (calls->key[0] == '\0')
         successor_judge(state, work, books_run(&state->books, handout->run));
-    if (calls->key[0] == '\0' && work->name[0] == 'q')
+    if (calls->key[0] == '\0' && work->name[0] == 'q') {
         closing_judge(state, work);
+        children_judge(state, books_run(&state->books, handout->run));
+    }
     if (work->undo.key[0] != '\0')
         work_fail(state, work, "twice: the key is sent again after its compensation");
     if (calls->state == ATTEMPT_OUT)
@@ -429,12 +444,35 @@ static bool is_cut_short(const struct state *state, const struct work *work, uin
            (work->forward.effect == HAPPENED && work->forward.run == run && !books->is_steered);
 }
 
+/* The compensation of a child has that child's ID as its visit. */
+static void owed_judge(struct state *state)
+{
+    const struct books *books = &state->books;
+    struct run_row row;
+    if (books->runs[0].status != RUN_FAULTED || books->is_steered ||
+        !state_header(state, 0, &state->stage->arena, &row))
+        return;
+
+    FOR_EACH_WORK (work, books)
+        if (work->forward.run != 0 && work->forward.effect != NOT_HAPPENED)
+            return;
+    for (uint8_t run = 1; run < books->run_count; run++)
+        if (books->runs[run].status != RUN_CANCELLED || books->runs[run].was_suspended)
+            return;
+
+    const struct pending_undo *undos = row.undos.elements;
+    for (size_t i = 0; i < row.undos.count; i++)
+        if (id128_parse(undos[i].visit, &(struct id128){}))
+            state_fail(state, "phantom: a failed run keeps the compensation of a cancelled child");
+}
+
 static void ending_judge(struct state *state)
 {
     const struct books *books = &state->books;
     const struct shape *shape = state->stage->shape;
     enum listing listings[WORKS_MAX] = {UNLISTED};
     listings_find(state, listings);
+    owed_judge(state);
     FOR_EACH_WORK (work, books)
         if (may_remain(work))
             remaining_judge(state, work, listings[work - books->works]);

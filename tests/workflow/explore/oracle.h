@@ -17,8 +17,11 @@
  *             Nor is work that a `pawl.commit` has kept, or that another branch had completed at
  *             the point of no return.
  *   skipped   A function's `compensate` ends after the earlier work, and has reversed it.
- *   phantom   No work is compensated that has not happened, or that nobody has decided about.
+ *   phantom   No work is compensated that has not happened, or that nobody has decided about. A
+ *             run keeps no compensation for a child that it has cancelled before any work.
  *   order     The later work of a sequence is compensated first.
+ *   early     The closing work starts only once the children of its run have finished, or the
+ *             wait for them has timed out.
  *   held      A paused, cancelled or terminated run starts no work, unless a cancel came too late.
  *             A withdrawn request starts only its closing work.
  *   needless  Work that is harmless or certainly gone calls nobody. Safe defaults revoke no

@@ -282,7 +282,7 @@ static void test_an_abandoned_child_stays_stopped(void **state)
     steps_start(PLAIN DO(GUARD(LIMIT(CHILD("child", "c")), "") WORK("b")));
     const struct world_handout lost = time_out();
     step_lose("/a/");
-    driver_advance_ms(1);
+    driver_advance_ms(600000); /* the wait for the child, which has an incident */
 
     report_late(lost, success);
     DISPATCHED("a b");

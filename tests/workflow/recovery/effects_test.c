@@ -574,6 +574,8 @@ static void test_no_policy_repeats_a_child_that_another_branch_has_ended(void **
         fails("/a/", EFFECT_DONE, 500);
 
     fails("/x/", EFFECT_NONE, 503);
+    if (position == 1) /* the leaf drains its step */
+        driver_advance_ms(600000);
     DISPATCHED(position == 0 ? "x a" : "z");
     if (position > 0)
         FORKS_FROM("z");

@@ -1,4 +1,5 @@
 /* Failures, compensations and repairs that overlap, reduced from seeds of the repair test. */
+#include "proto/messages/peer_messages.h"
 #include "tests/workflow/recovery/steps.h"
 
 #define KID(tasks) STANDARD_HEAD("kid", "1.0.0") DO(tasks)
@@ -94,7 +95,9 @@ static void test_a_fork_takes_over_the_unknown_outcomes_of_a_child_that_starts_l
     driver_deploy(KID(WORK("a"))); /* a cancel would wait for a step with a compensation */
     steps_start(PLAIN DO(WORK("s") GUARD(FORK(CHILD("k", "kid") RAISE), "") WORK("c")));
     driver_delay_timers();
+    driven.level = OLDEST_LEVEL; /* so that `c` does not wait for the child */
     step_complete("/s/");
+    driven.level = RELEASE_LEVEL;
     step_fail("/c/", 400);
     ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("c"), .new_id = BYTES_LITERAL("copy"));
     driver_advance_ms(0);
@@ -177,6 +180,7 @@ static void test_forks_replay_a_child_that_was_abandoned_as_it_was_retried(void 
     }
 
     ACCEPTED(CONTROL_RETRY);
+    driver_advance_ms(600000); /* the child does not stop */
     const char *compensations = driver_show("w", "[.compensations[].task]");
     for (int i = 0; i < 2; i++) {
         step_complete("/c/");

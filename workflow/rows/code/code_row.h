@@ -47,6 +47,13 @@ static inline bool run_is_being_cancelled(const struct run_row *row)
     return row->is_cancelling || run_is_cleaning_up(row);
 }
 
+/* Its function has asked for a continuation, which waits for cancelled children. */
+static inline bool run_awaits_continuation(const struct run_row *row)
+{
+    return run_status_is_open(row->status) && row->code.count > 0 &&
+           run_code(row)->ending == ENDING_CONTINUE;
+}
+
 /* It has completed only to go on as the run `next`. */
 static inline bool run_has_continued(const struct run_row *row)
 {

@@ -10,6 +10,7 @@
 #include "workflow/run/attempts/error_headers.h"
 #include "workflow/run/attempts/lease.h"
 #include "workflow/run/attempts/runtime_change.h"
+#include "workflow/run/cancels/stopping.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/fault_summary.h"
@@ -186,7 +187,7 @@ static enum pawl_error child_undo_keep(struct decide *decide, struct run *run,
     const bool is_in_doubt = decide->command->is_terminated && !run_is_irrevocable(&run->row) &&
                              wf_step_commits_workflow(run, step);
     return (decide->command->leaves_undos || is_in_doubt) && !WF_MUTANT(CHILD_KEPT)
-               ? wf_undo_capture_child(decide, run, token, step)
+               ? wf_child_capture(decide, run, token, step, decide->command->is_stopping)
                : PAWL_OK;
 }
 
@@ -375,6 +376,8 @@ static enum pawl_error report_failed(struct decide *decide, struct run *run, str
 enum pawl_error wf_report_take(struct decide *decide, struct run *run, struct token *token,
                                struct step_row *step)
 {
+    if (step->is_child)
+        wf_stopping_remove(run, step->session);
     run->row.has_committed |= decide->command->has_committed;
     if (decide->command->has_committed)
         TRY(wf_child_commit_note(decide, run, token, step));

@@ -5,6 +5,7 @@
 #include "proto/reasons/legacy.h"
 #include "workflow/rows/code/pages.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/cancels/stopping.h"
 #include "workflow/run/control/children.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/commands.h"
@@ -16,6 +17,7 @@
 #include "workflow/run/execute/family.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/reports/answer.h"
+#include "workflow/run/reports/child_stop.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/run/storage/unknown.h"
@@ -124,6 +126,7 @@ static enum pawl_error report_take(struct decide *decide, const struct errand *e
     struct command report = {.kind = CMD_STEP_REPORT,
                              .session = errand->child,
                              .leaves_undos = errand->leaves_undos,
+                             .is_stopping = errand->is_stopping,
                              .leaves_work = errand->leaves_work,
                              .has_committed = errand->has_committed,
                              .is_irrevocable = errand->is_irrevocable,
@@ -302,6 +305,7 @@ static enum pawl_error child_end(struct decide *decide, struct run *run, enum co
 {
     const struct command *asked = decide->command;
     const struct parent parent = run->row.parent;
+    const bool is_stop_awaited = run->row.is_stop_awaited;
     const struct command command = {
         .kind = CMD_CONTROL,
         .parent.run = parent.run,
@@ -318,6 +322,7 @@ static enum pawl_error child_end(struct decide *decide, struct run *run, enum co
     wf_decision_forget(decide);
     TRY(wf_run_load(decide, run->id, run));
     TRY(parent_set(decide, run, parent));
+    run->row.is_stop_awaited = is_stop_awaited;
     return wf_header_put(decide, run->id, &run->row, false);
 }
 
@@ -326,9 +331,12 @@ static enum pawl_error end_take(struct decide *decide, const struct errand *erra
     struct run run;
     bool is_refused;
     const enum pawl_error error = child_load(decide, errand, &run);
-    if (error == PAWL_E_NOT_FOUND || (error == PAWL_OK && !run_status_is_open(run.row.status)))
-        return PAWL_OK;
+    if (error == PAWL_E_NOT_FOUND || (error == PAWL_OK && wf_has_stopped(&run.row)))
+        return errand->is_stopping ? wf_child_stop(decide, errand) : PAWL_OK;
     TRY(error);
+    run.row.is_stop_awaited |= errand->is_stopping;
+    if (!run_status_is_open(run.row.status))
+        return wf_header_put(decide, run.id, &run.row, false);
     if (errand->parent.step == 0) /* else the parent's own cancel is deferred until the report */
         run.row.parent.step = 0;
     return child_end(decide, &run,
@@ -490,6 +498,8 @@ enum pawl_error wf_errand(struct decide *decide, const struct errand *errand)
         return retry_take(decide, errand);
     case ERRAND_REPORT:
         return report_take(decide, errand);
+    case ERRAND_STOPPED:
+        return wf_child_stop(decide, errand);
     case ERRAND_OUTCOMES:
         return outcomes_take(decide, errand);
     case ERRAND_ANSWER:

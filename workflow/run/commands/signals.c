@@ -68,8 +68,22 @@ static bool may_listen_for(const struct definition *definition, struct bytes typ
     return definition->is_code;
 }
 
+static enum pawl_error continuation_check(struct decide *decide, const struct run *run)
+{
+    const size_t bytes = run_awaits_continuation(&run->row) ? wf_forwarded_bytes(run) : 0;
+    if (bytes <= FORWARDED_BYTES_MAX)
+        return PAWL_OK;
+    return wf_reject(decide, PAWL_E_QUOTA,
+                     REASON_WITH(decide->arena, MAILBOX_TOO_LARGE, named_number("bytes", bytes),
+                                 named_number("limit", FORWARDED_BYTES_MAX)),
+                     "the run is about to continue as a new one, which can receive %d bytes of "
+                     "unconsumed signals; nothing was changed; send it again later",
+                     FORWARDED_BYTES_MAX);
+}
+
 enum pawl_error wf_signal_settle(struct decide *decide, struct run *run, struct bytes event)
 {
+    TRY(continuation_check(decide, run));
     if (run->row.arrivals.count <= ARRIVALS_MAX)
         return PAWL_OK;
     const struct bytes type = value_map_string(event, BYTES_LITERAL("type"));

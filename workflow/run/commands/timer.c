@@ -1,6 +1,7 @@
 /* Timers: rows in the order in which they are due. Whoever sets one keeps its due time and number,
  * and a row that nobody keeps any more means nothing. */
 #include "workflow/run/attempts/lease.h"
+#include "workflow/run/cancels/stopping.h"
 #include "workflow/run/commands/errand.h"
 #include "workflow/run/commands/issued.h"
 #include "workflow/run/commands/schedule.h"
@@ -67,6 +68,10 @@ static enum pawl_error run_timer(struct decide *decide, struct run *run, uint32_
         return wf_id_queue_release(decide, run);
     if (number == DELAY_TIMER_NUMBER)
         return wf_delay_fire(decide, run);
+    if (number == run->row.stopping.timer) {
+        run->row.stopping.timer = 0;
+        return wf_stopping_expire(decide, run);
+    }
     TRY(wf_page_in_timer(decide, run, number));
     for (struct token *token = run->tokens; token != NULL && !is_found; token = token->next) {
         if (token->row.timer == number)

@@ -1,6 +1,7 @@
 #include "workflow/run/control/branch.h"
 
 #include "proto/reasons/reasons.h"
+#include "workflow/run/cancels/stopping.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -225,6 +226,8 @@ enum pawl_error wf_branch(struct decide *decide, struct run *run, const struct b
     TRY(wf_slot_reclaim(decide, run));
     run->row.is_held = true;
     TRY(wf_deferred_cancel_drop(decide, run)); /* it was a cancel of the original run */
+    run->row.is_cancel_kept = false;
+    TRY(wf_stopping_clear(decide, run)); /* and the original has cancelled those children */
     TRY(wf_unpause(decide, run));
     return wf_advance(decide, run);
 }

@@ -3,6 +3,7 @@
 
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/request_form.h"
+#include "workflow/run/cancels/kept_cancel.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"
@@ -19,6 +20,8 @@ enum pawl_error wf_cancel(struct decide *decide, struct run *run)
 
     /* A run that fails does not go forward, so a cancel reverses what it has done since. */
     if (ending == NULL && !run->is_reopened && !run_is_being_cancelled(&run->row)) {
+        if (run_is_irrevocable(&run->row) && wf_cancel_can_be_kept(decide, run))
+            return wf_cancel_keep(decide, run);
         TRY(wf_cancel_check(decide, run));
         TRY(wf_cancel_defer(decide, run));
         if (run->row.is_cancel_deferred)

@@ -279,6 +279,8 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
                            run->row.is_cancel_deferred ? 1 : wf_draining_count(run));
     pack_optional_flag(out, "committed",
                        decide->command->control.act == CONTROL_CANCEL && run->row.has_committed);
+    pack_optional_flag(out, "kept",
+                       decide->command->control.act == CONTROL_CANCEL && run->row.is_cancel_kept);
     pack_optional_unsigned(out, "unknownOutcomes", unknown);
     if (!is_deleted)
         pack_optional_unsigned(out, "noteCount", run_note_count(&run->row));

@@ -744,6 +744,9 @@ static enum pawl_error carry(struct migration *migration)
     }
     for (size_t i = 0; i < run->undo_count; i++)
         run->undos[i].task = migration->tasks.there[run->undos[i].task];
+    struct stopping_child *stopping = run->row.stopping.children.elements;
+    for (size_t i = 0; i < run->row.stopping.children.count; i++)
+        stopping[i].task = migration->tasks.there[stopping[i].task];
     if (migration->changes_wrappers)
         TRY(wf_wrappers_change(migration->decide, run));
     wf_visits_carry(run, migration->tasks.there);

@@ -15,6 +15,7 @@
 #include "proto/reasons/reasons.h"
 #include "workflow/run/attempts/lease.h"
 #include "workflow/run/attempts/report.h"
+#include "workflow/run/cancels/stopping.h"
 #include "workflow/run/control/branch.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/control/quarantine.h"
@@ -193,6 +194,16 @@ static enum pawl_error report_again(struct replay *replay, const struct lived *l
     return error;
 }
 
+static enum pawl_error stop_again(struct replay *replay, const struct journal_event *event)
+{
+    const struct child_stop stop = {.child = event->session,
+                                    .needs_compensation = event->detail.size > 0,
+                                    .has_committed = event->has_committed};
+    replay->command = (struct command){.kind = CMD_TIMER_FIRE};
+    TRY(wf_stop_record(replay->decide, replay->run, &stop));
+    return wf_advance(replay->decide, replay->run);
+}
+
 static enum pawl_error handout_again(struct replay *replay, const struct journal_event *event,
                                      struct token *token)
 {
@@ -290,6 +301,9 @@ static enum pawl_error timer_again(struct replay *replay, const struct journal_e
         return breaker_again(replay, event);
     if (bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_WAKE)))
         return wf_journal(decide, run, event);
+    if (bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_CHILD_STOP)))
+        return run->row.stopping.timer != 0 ? wf_stopping_expire(decide, run)
+                                            : otherwise(replay, event);
     struct token *token = event->step != 0 ? waiting_for(replay, event) : waiting_in(run, event);
     if (token == NULL)
         return otherwise(replay, event);
@@ -488,6 +502,8 @@ static enum pawl_error live(struct replay *replay, const struct lived *lived,
     case EV_TIMER_FIRED:
         TRY(timer_again(replay, lived->event));
         return wf_advance(replay->decide, replay->run);
+    case EV_CHILD_STOPPED:
+        return stop_again(replay, lived->event);
     case EV_CONTROLLED:
         return control_again(replay, lived);
     case EV_EVENT_RECEIVED:

@@ -93,6 +93,7 @@ struct command {
     bool is_late;         /* likewise, but so late that an operator decides whether it runs */
     bool is_scenario;     /* CMD_START: an invalid input fails the run, which a test can expect */
     bool leaves_undos;    /* CMD_STEP_REPORT, of a child: what it has done can be undone */
+    bool is_stopping;     /* likewise, but only by children that it has cancelled */
     bool leaves_work;     /* likewise: some of it cannot be compensated */
     bool has_committed;   /* likewise: a commit has made some of it final */
     bool is_irrevocable;  /* likewise: it has passed its point of no return */

@@ -66,7 +66,7 @@ struct run {
     struct bytes turn;                /* of the report, until its step has ended; empty: none */
     struct bytes journaled_context; /* of a run that keeps a record: $context at its last record */
     struct bytes changed_fields;    /* as in the journal record that is written next */
-    size_t operation_capacity;
+    size_t operation_capacity, stopping_capacity;
     uint32_t renewed_count, outdated_count; /* pending compensations, after a migration */
     uint64_t queued_us; /* since when the step that it dispatches had waited; 0: it had not */
     bool is_new;

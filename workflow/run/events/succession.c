@@ -6,6 +6,16 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/state/value.h"
 
+size_t wf_forwarded_bytes(const struct run *run)
+{
+    const struct pending_event *arrivals = run->row.arrivals.elements;
+    size_t bytes = 0;
+    for (size_t i = 0; i < run->row.arrivals.count; i++)
+        for (size_t k = 0; k < run->slot_count; k++)
+            bytes += run->slots[k].number == arrivals[i].value ? run->slots[k].value.size : 0;
+    return bytes;
+}
+
 /* Takes the arrivals of at least `mode_min` from the run. */
 static enum pawl_error signals_forward(struct decide *decide, struct run *run,
                                        enum signal_mode mode_min, struct succession *succession)

@@ -13,6 +13,8 @@
 
 #include "workflow/run/eval/run.h"
 
+enum { FORWARDED_BYTES_MAX = 2 << 20 }; /* of the signals that a continuation passes on */
+
 struct succession {
     struct succession *next;
     struct msg_start start;
@@ -27,6 +29,8 @@ struct succession {
     struct run_slot slot; /* of the earlier run, before it ended */
 };
 
+/* Returns the size of the signals that a continuation would pass on. */
+size_t wf_forwarded_bytes(const struct run *run);
 /* Moves the signals that the closing run passes on from its arrivals to decide->successions. */
 MUST_USE enum pawl_error wf_successor_plan(struct decide *decide, struct run *run,
                                            enum run_status status);

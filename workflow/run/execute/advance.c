@@ -11,6 +11,7 @@
 
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/variable.h"
+#include "workflow/run/cancels/stopping.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
@@ -454,7 +455,8 @@ static enum pawl_error task_enter(struct decide *decide, struct run *run, struct
                          "the history before that step is too large to replay; the limit is %d "
                          "units of work; choose an earlier step, or move the run",
                          PAST_FUEL);
-    if (is_stopped(run, task) && !branch_is_in_drain(&token->row)) {
+    if ((is_stopped(run, task) || wf_stopping_obstacle(run, token, task) != NULL) &&
+        !branch_is_in_drain(&token->row)) {
         if (run->reliving != NULL && bytes_equal(run->reliving->last_task, task->pointer))
             run->reliving->has_come = true;
         stop_before(token);
@@ -581,6 +583,10 @@ static enum pawl_error token_advance(struct decide *decide, struct run *run, str
 
 enum pawl_error wf_advance(struct decide *decide, struct run *run)
 {
+    const struct stopping *stopping = &run->row.stopping;
+    if (stopping->due_us != 0)
+        wf_stopping_release(run);
+
     for (bool has_drain = true; has_drain;) {
         has_drain = false;
         for (struct token *token = run->tokens; token != NULL; token = token->next) {
@@ -594,5 +600,8 @@ enum pawl_error wf_advance(struct decide *decide, struct run *run)
         if (!has_drain && run->row.is_cancel_deferred)
             TRY(wf_deferred_cancel_step(decide, run, &has_drain));
     }
+
+    if (stopping->due_us != 0 || stopping->children.count > 0)
+        TRY(wf_stopping_timer_update(decide, run));
     return run->has_resolved || run->is_reopened ? wf_deadlines_restart(decide, run) : PAWL_OK;
 }

@@ -7,7 +7,7 @@
  * concerns that other run alone. It is decided in the same turn, so that a chain costs one quorum
  * round; and it is a row, so that whoever leads next finds it.
  * 3. A child whose parent waits no more is cancelled. What it has done counts as done by its step:
- * it stands among the compensations of the parent, and the child undoes it when its turn comes.
+ * it stands among the compensations of the parent, until it has stopped (cancels/stopping.h).
  * 4. A workflow of another namespace is run only with its own consent: the version that is wanted
  * and the newest one both name the namespace that asks. So who gave it can take it back.
  * 5. In the past of a fork a child is what it was then, and so is a refusal. What begins anew there
@@ -24,6 +24,7 @@
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/version.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/cancels/stopping.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/loop.h"
 #include "workflow/run/eval/undo.h"
@@ -566,6 +567,9 @@ enum pawl_error wf_child_withdraw(struct decide *decide, struct run *run,
     struct errand errand =
         errand_of(run, run->is_terminated ? ERRAND_TERMINATE : ERRAND_CANCEL, step->session);
     errand.type = step->type;
+    errand.is_stopping = wf_stop_is_awaited(decide, run);
+    if (errand.is_stopping)
+        errand.parent.run = run->id;
     run->told_count++;
     if (WF_MUTANT(CHILD_ORPHANED))
         return PAWL_OK;
@@ -600,7 +604,7 @@ enum pawl_error wf_child_leave(struct decide *decide, struct run *run, const str
     if (wf_step_commits_workflow(run, step)) /* its compensation is the pending commit */
         leaves_undos |= run_commits_parent(&child) || run_status_is_open(child.status);
     return leaves_undos && wf_undo_of_child(run, step->session) == 0
-               ? wf_undo_capture_child(decide, run, token, step)
+               ? wf_child_capture(decide, run, token, step, run_status_is_open(child.status))
                : PAWL_OK;
 }
 
@@ -656,6 +660,8 @@ enum pawl_error wf_child_report(struct decide *decide, struct run *run, enum run
     errand.leaves_work = wf_work_may_last(&run->row);
     errand.has_committed = run->row.has_committed;
     errand.is_irrevocable = run_commits_parent(&run->row);
+    errand.is_stopping = wf_is_only_stopping(run);
+    run->row.is_stop_awaited |= errand.is_stopping;
     errand.leaves_undos = run->undo_count > 0;
     if (!errand.leaves_undos)
         TRY(wf_children_have_work(decide, run->id, &run->failed, &errand.leaves_undos));

@@ -5,6 +5,7 @@
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/cancels/kept_cancel.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/events/coming.h"
@@ -79,9 +80,11 @@ static enum pawl_error left_doubt_check(struct decide *decide, struct run *run)
 enum pawl_error wf_cancel_check(struct decide *decide, struct run *run)
 {
     bool is_too_late = run_is_irrevocable(&run->row);
+
+    /* A cancel that is kept must reach such a child too, which may itself repeat. */
     for (const struct token *token = run->tokens; token != NULL && !is_too_late;
          token = token->next)
-        if (wf_token_is_undecided(run, token))
+        if (wf_token_is_undecided(run, token) && !wf_cancel_can_be_kept(decide, run))
             TRY(child_is_irrevocable(decide, run, token, &is_too_late));
     if (!is_too_late)
         return left_doubt_check(decide, run);
@@ -107,6 +110,8 @@ enum pawl_error wf_cancel_defer(struct decide *decide, struct run *run)
                 "cancel is too late, and the run goes forward",
                 TEXT_OF(task->name));
 
+    if (wf_cancel_can_be_kept(decide, run))
+        TRY(wf_cancel_keep(decide, run));
     run->row.is_held = run->row.is_cancel_deferred = true;
     for (struct token *token = run->tokens; token != NULL; token = token->next) {
         TRY(wf_step_hold(decide, run, token));
@@ -180,6 +185,12 @@ enum pawl_error wf_deferred_cancel_step(struct decide *decide, struct run *run, 
     if (!run_is_irrevocable(&run->row) && wf_ending_token(run) == NULL &&
         !WF_MUTANT(CANCEL_DROPPED))
         return wf_cancel_start(decide, run);
+
+    if (wf_kept_cancel_has_ended_child(decide, run) && wf_ending_token(run) == NULL) {
+        TRY(wf_cancel_start(decide, run));
+        run_code(&run->row)->is_cancel_first = true; /* so the child's error raises no incident */
+        return PAWL_OK;
+    }
 
     /* A parent that compensates must not wait for the remaining tasks. */
     if (run_is_irrevocable(&run->row) && run->row.parent.step != 0 && run->reliving == NULL)

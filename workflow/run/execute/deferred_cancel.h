@@ -14,6 +14,8 @@
  * hold, so those are deferred. No branch waits at the step, so unless a compensation asks about it,
  * the run itself does (cancel_question.h).
  *
+ * A function keeps a cancel that is dropped (cancels/kept_cancel.h).
+ *
  * If the step is the call of a child, the child gets the cancel, and its report decides.
  *
  * Invariant: while a cancel is deferred, the run is held, and a token is at an undecided step or

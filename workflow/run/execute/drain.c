@@ -26,8 +26,6 @@
 #include "workflow/run/throttle/delay.h"
 #include "workflow/run/throttle/id_queue.h"
 
-#define DRAIN_US ((uint64_t)600000000) /* for a step without any timeout */
-
 enum pawl_error wf_token_continue(struct decide *decide, struct run *run, struct token *token)
 {
     const struct branch_state state = branch_state_of(&token->row);
@@ -115,11 +113,12 @@ static enum pawl_error drain_finish(struct decide *decide, struct run *run, stru
     return token_thaw(decide, run, token);
 }
 
-/* A function that has started may clean up once. Returns whether it does so now. */
+/* A function may clean up once, between its start and its end. Returns whether it does so now. */
 static bool clean_up_begin(const struct decide *decide, struct run *run)
 {
     struct code_row *code = run_code(&run->row);
-    const bool begins = code->phase == CODE_RUNNING && code->turn_count > 0;
+    const bool begins =
+        code->phase == CODE_RUNNING && code->turn_count > 0 && code->ending == ENDING_NONE;
     code->is_holding = begins && run_has_rules_2(&run->row);
     if (code->is_holding)
         code_row_clear_open(code);
@@ -232,8 +231,8 @@ enum pawl_error wf_drain_and_cancel(struct decide *decide, struct run *run)
 static bool can_notify_function(const struct run *run)
 {
     return run_has_rules_2(&run->row) && run_code(&run->row)->phase == CODE_RUNNING &&
-           !run->is_reopened && run->tokens->frame_count > 1 &&
-           !branch_is_in_drain(&run->tokens->row);
+           run_code(&run->row)->ending == ENDING_NONE && !run->is_reopened &&
+           run->tokens->frame_count > 1 && !branch_is_in_drain(&run->tokens->row);
 }
 
 /* Makes the cancel an input of the function, which decides which operations end. Until then, none
@@ -272,6 +271,7 @@ enum pawl_error wf_cancel_start(struct decide *decide, struct run *run)
     if (run_waits_to_continue(&run->row)) /* as for a failed run, a cancel needs no slot */
         TRY(wf_limits_resume(decide, run));
 
+    run->row.is_cancel_kept = false;
     run->discarded_signal_count = (uint32_t)run->row.arrivals.count;
     return can_notify_function(run) ? function_notify(decide, run)
                                     : wf_drain_and_cancel(decide, run);

@@ -3,6 +3,7 @@
 #include <assert.h>
 
 #include "proto/reasons/details.h"
+#include "workflow/run/cancels/stopping.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/request.h"
@@ -81,7 +82,7 @@ static enum pawl_error step_abandon(struct decide *decide, struct run *run, stru
     if (!step_was_out(&step) || step.is_undo)
         return PAWL_OK;
     if (step.is_child)
-        return run->is_terminated ? PAWL_OK : wf_undo_capture_child(decide, run, token, &step);
+        return run->is_terminated ? PAWL_OK : wf_child_capture(decide, run, token, &step, true);
     const struct task *task = wf_run_task(run, wf_token_top(token));
     if (task->compensation == NULL || !task->compensation->on_unknown)
         return PAWL_OK;
@@ -303,7 +304,9 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
             wf_work_lasts(run);
         TRY(wf_undos_drop(decide, run));
     }
+    TRY(wf_stopping_close(decide, run));
     run->row.status = (uint8_t)status;
+    run->row.is_cancel_kept &= run->failed.count > 0;
     run->row.is_held = run->row.is_cancelling = false;
     TRY(wf_deferred_cancel_drop(decide, run));
     if (run->row.code.count > 0) /* after a retry, the function catches errors again */
@@ -335,6 +338,7 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
     if (run->unknowns != NULL) /* the parent learns of them before it continues */
         TRY(wf_unknowns_store(decide, run));
     TRY(wf_child_ended(decide, run));
+    TRY(wf_stop_announce(decide, run));
     if (run->row.is_scheduled)
         TRY(wf_schedule_goes_on(decide, run));
     if (!run_keeps_request(&run->row))

@@ -9,6 +9,7 @@
 #include "workflow/definition/read/version.h"
 #include "workflow/rows/attribute.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/cancels/replacement.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
@@ -267,6 +268,7 @@ static enum pawl_error before_terminate(struct decide *decide, struct id128 id)
                          "cancel the queued runs first",
                          TEXT_OF(run.row.workflow_id));
     TRY(wf_run_define(decide, &run));
+    TRY(wf_replacement_check(decide, &run));
     TRY(wf_run_close(decide, &run, RUN_TERMINATED, 0));
     return wf_run_finish(decide, &run);
 }

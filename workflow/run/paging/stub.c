@@ -44,7 +44,8 @@ bool wf_operation_is_waiting(const struct run_row *row, const struct code_operat
     const enum branch_tag tag = branch_state_of(lane).tag;
     if (tag != BRANCH_CALLING)
         return tag == BRANCH_SLEEPING || tag == BRANCH_LISTENING ||
-               (tag == BRANCH_PARKED && lane->frames.count == 2);
+               (tag == BRANCH_PARKED && lane->frames.count == 2 &&
+                row->stopping.children.count == 0); /* their stop continues it */
     if (lane->awaited.is_child)
         return step_state_of(&lane->awaited) == STEP_OUT;
     return step_state_of(&lane->awaited) == STEP_DETACHED && !has_checkpoint(row, lane->step);

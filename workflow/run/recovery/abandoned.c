@@ -202,7 +202,7 @@ static enum pawl_error work_list(struct decide *decide, struct run *run,
         return PAWL_OK;
 
     const struct task *task = run->definition->tasks[pending->task];
-    struct unknown_step entry = {.task = task->pointer,
+    struct unknown_step entry = {.task = task->is_operation ? undo.pointer : task->pointer,
                                  .type = id128_is_none(undo.child) ? task->call_type : undo.type,
                                  .key = key,
                                  .covered_by = key,
@@ -234,6 +234,14 @@ enum pawl_error wf_abandoned_list(struct decide *decide, struct run *run, struct
 
     token->abandoned = NULL;
     return result;
+}
+
+enum pawl_error wf_abandoned_child(struct decide *decide, struct run *run, uint32_t number)
+{
+    for (size_t i = 0; i < run->undo_count && wf_effects_are_kept(run); i++)
+        if (run->undos[i].number == number && !run->undos[i].is_counted)
+            return work_list(decide, run, &run->undos[i]);
+    return PAWL_OK;
 }
 
 enum pawl_error wf_abandoned_redone(struct decide *decide, struct run *run, struct token *token)

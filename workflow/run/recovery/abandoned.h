@@ -20,6 +20,9 @@ MUST_USE enum pawl_error wf_abandoned_note_losers(struct decide *decide, const s
 /* Lists the work of the noted branches, which have ended. */
 MUST_USE enum pawl_error wf_abandoned_list(struct decide *decide, struct run *run,
                                            struct token *token);
+/* Lists the work that a cancelled child has left, by the number of its compensation or 0. */
+MUST_USE enum pawl_error wf_abandoned_child(struct decide *decide, struct run *run,
+                                            uint32_t number);
 /* Removes the token's innermost function from the list, because a retry has completed it again. */
 MUST_USE enum pawl_error wf_abandoned_redone(struct decide *decide, struct run *run,
                                              struct token *token);

@@ -310,20 +310,24 @@ static enum pawl_error function_work_mark(struct decide *decide, struct run *run
 enum pawl_error wf_child_commit_note(struct decide *decide, struct run *run,
                                      const struct token *token, const struct step_row *step)
 {
-    const uint32_t undo = token->row.undoing.undo;
+    if (step->is_undo)
+        return wf_compensated_child_commit_note(decide, run, token->row.undoing.undo);
     if (run->definition->is_code)
-        return function_work_mark(decide, run, step->type,
-                                  step->is_undo ? stored_mark(run, undo)
-                                                : wf_child_call_mark(run, token));
+        return function_work_mark(decide, run, step->type, wf_child_call_mark(run, token));
 
-    if (!step->is_undo) {
-        struct bytes items = {NULL, 0};
-        TRY(wf_loop_indices(decide, run, token, &items));
-        return wf_narrow_commit_note(decide, run, wf_token_top(token)->task, items);
-    }
+    struct bytes items = {NULL, 0};
+    TRY(wf_loop_indices(decide, run, token, &items));
+    return wf_narrow_commit_note(decide, run, wf_token_top(token)->task, items);
+}
+
+enum pawl_error wf_compensated_child_commit_note(struct decide *decide, struct run *run,
+                                                 uint32_t number)
+{
+    struct undo_row row;
+    TRY(wf_undo_get(decide, run, number, &row));
+    if (run->definition->is_code)
+        return function_work_mark(decide, run, row.type, stored_mark(run, number));
 
     /* The row of a compensation may name the task of another version. */
-    struct undo_row row;
-    TRY(wf_undo_get(decide, run, undo, &row));
-    return wf_narrow_commit_note(decide, run, wf_undo_task(run, undo)->index, row.items);
+    return wf_narrow_commit_note(decide, run, wf_undo_task(run, number)->index, row.items);
 }

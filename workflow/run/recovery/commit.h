@@ -76,5 +76,8 @@ const struct pending_undo *wf_commit_blocking(const struct run *run, const struc
 MUST_USE enum pawl_error wf_child_commit_note(struct decide *decide, struct run *run,
                                               const struct token *token,
                                               const struct step_row *step);
+/* The same for the child whose compensation has this number. */
+MUST_USE enum pawl_error wf_compensated_child_commit_note(struct decide *decide, struct run *run,
+                                                          uint32_t number);
 
 #endif

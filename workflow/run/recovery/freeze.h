@@ -6,6 +6,9 @@
 
 #include "workflow/run/eval/run.h"
 
+/* How long a run waits for a step without any timeout, or for a cancelled child. */
+#define DRAIN_US ((uint64_t)600000000)
+
 static inline bool wf_is_in_scope(const struct token *other, const struct token *token,
                                   uint32_t scope)
 {

@@ -65,6 +65,10 @@ enum pawl_error wf_id_queue_append(struct decide *decide, struct run *run)
     run->row.ahead = queue.queued_count > 0 ? queue.last_queued : queue.run;
     TRY(find_run(&decide->changes, run->row.ahead, &last));
     assert(run_status_is_open(last.status) && id128_is_none(last.behind));
+    if (last.is_unnamed && run_awaits_continuation(&last))
+        return diag_fail(&decide->decision->diag, PAWL_E_BUSY,
+                         "the open run has a generated ID, and is about to continue as a new one; "
+                         "nothing was started; repeat the request");
     last.behind = run->id;
     TRY(wf_header_put(decide, run->row.ahead, &last, false));
     queue.last_queued = run->id;

@@ -3,7 +3,9 @@
 #include <assert.h>
 
 #include "workflow/definition/read/node.h"
+#include "workflow/run/cancels/stopping.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/attributes.h"
 #include "workflow/run/events/succession.h"
@@ -165,6 +167,19 @@ static enum pawl_error run_continue(struct decide *decide, struct run *run)
     return wf_search_id_add(decide, run->id, run->row.namespace_name, run->row.workflow_id);
 }
 
+/* Closing the run records the signals that the next one would have received. */
+static enum pawl_error continuation_drop(struct decide *decide, struct run *run)
+{
+    struct code_row *code = run_code(&run->row);
+    struct journal_event event = {.kind = EV_CONTINUATION_DROPPED,
+                                  .task = run->definition->tasks[CODE_FUNCTION]->pointer};
+    TRY(wf_value_get(decide, run, code->ending_value, &event.value));
+    TRY(wf_journal(decide, run, &event));
+
+    code->ending = ENDING_CANCEL;
+    return wf_run_close(decide, run, RUN_CANCELLED, 0);
+}
+
 static enum pawl_error function_end(struct decide *decide, struct run *run)
 {
     struct code_row *code = run_code(&run->row);
@@ -178,7 +193,7 @@ static enum pawl_error function_end(struct decide *decide, struct run *run)
     if (code->ending == ENDING_CANCEL || code->ending == ENDING_UNFINISHED)
         return wf_drain_and_cancel(decide, run);
     if (code->ending == ENDING_CONTINUE)
-        return run_continue(decide, run);
+        return run->row.is_cancel_kept ? continuation_drop(decide, run) : run_continue(decide, run);
 
     /* As with `then: end` and `raise`, the other lanes drain or are interrupted. */
     TRY(code_lane_interrupt(decide, run, token));
@@ -188,6 +203,86 @@ static enum pawl_error function_end(struct decide *decide, struct run *run)
         code->ending_value = 0;
     }
     return PAWL_OK;
+}
+
+/* ---- what the end waits for ---- */
+
+static bool has_lane_of(const struct run *run, enum code_task kind, bool must_be_parked)
+{
+    for (const struct token *lane = run->tokens->next; lane != NULL; lane = lane->next) {
+        const bool is_parked = wf_token_state(lane).tag == BRANCH_PARKED && lane->row.timer == 0;
+        if (operation_find(run_code(&run->row), lane->frames[1].round)->task == kind &&
+            (is_parked || !must_be_parked))
+            return true;
+    }
+    return false;
+}
+
+/* The next run may use the ID of a stopping child, or what that child still works on. */
+static bool end_must_wait(const struct run *run)
+{
+    const struct code_row *code = run_code(&run->row);
+    if (code->ending == ENDING_UNFINISHED || code->is_holding)
+        return false;
+    if (has_lane_of(run, CODE_SIGNAL, true))
+        return true;
+    if (code->ending == ENDING_CANCEL) /* its compensation waits for the children */
+        return false;
+
+    /* A pause can arrive during the wait. */
+    if (run_is_suspended(&run->row) && code->ending != ENDING_FAIL)
+        return true;
+    if (code->ending != ENDING_CONTINUE)
+        return wf_stopping_has_named(run);
+    return run->row.stopping.children.count > 0 ||
+           (run->undo_count > 0 && has_lane_of(run, CODE_COMPENSATE, false));
+}
+
+/* A continuation has no compensations, so the run first compensates the cancelled children that
+ * have left work, or may have committed it. Any other child that has not stopped in time goes on
+ * compensating by itself. */
+static enum pawl_error children_compensate(struct decide *decide, struct run *run,
+                                           bool *has_started_out)
+{
+    struct code_row *code = run_code(&run->row);
+    *has_started_out = false;
+    for (size_t i = 0; i < run->undo_count && code->ending == ENDING_CONTINUE; i++) {
+        const struct pending_undo *each = &run->undos[i];
+        *has_started_out |= each->cancelled_child == CHILD_LEFT_WORK ||
+                            (each->cancelled_child == CHILD_STOPPING && each->commits_workflow);
+    }
+    if (!*has_started_out)
+        return PAWL_OK;
+
+    for (size_t i = 0; i < run->undo_count; i++) /* so that this happens once */
+        run->undos[i].cancelled_child = CHILD_NOT_CANCELLED;
+
+    const struct code_operation compensate = {
+        .id = ++code->operation_last, .task = CODE_COMPENSATE, .name = BYTES_LITERAL("continue")};
+    struct code_operation *operation;
+    TRY(code_operation_insert(decide, run, &compensate, &operation));
+    return code_lane_open(decide, run, operation, value_null);
+}
+
+static enum pawl_error end_proceed(struct decide *decide, struct run *run, bool *has_moved_out)
+{
+    TRY(code_lanes_fill(decide, run, has_moved_out));
+    if (*has_moved_out)
+        return PAWL_OK;
+
+    if (end_must_wait(run)) {
+        /* The last turn may have come with the report of another step. */
+        if (wf_token_state(run->tokens).tag == BRANCH_LISTENING)
+            return PAWL_OK;
+        TRY(code_lane_interrupt(decide, run, run->tokens));
+        wf_token_wait(run->tokens, BRANCH_LISTENING);
+        return wf_decision_closed(decide, run->id); /* as in code_resume */
+    }
+
+    bool is_compensating;
+    *has_moved_out = true;
+    TRY(children_compensate(decide, run, &is_compensating));
+    return is_compensating ? PAWL_OK : function_end(decide, run);
 }
 
 /* ---- when all tokens wait ---- */
@@ -218,6 +313,10 @@ static enum pawl_error turn_dispatch(struct decide *decide, struct run *run, boo
 /* The function has answered the cancel, so the operations that it has spared continue. */
 static enum pawl_error lanes_release(struct decide *decide, struct run *run)
 {
+    /* The time of the clean-up starts again when the children have stopped. */
+    if (run->row.stopping.children.count > 0)
+        TRY(wf_timeouts_stop(decide, run, run->tokens));
+
     run_code(&run->row)->is_holding = false;
     for (struct token *token = run->tokens->next; token != NULL; token = token->next)
         TRY(wf_token_continue(decide, run, token));
@@ -236,15 +335,12 @@ static enum pawl_error code_proceed(struct decide *decide, struct run *run, bool
         return PAWL_OK;
 
     TRY(code_lanes_sweep(decide, run));
-    if (code->ending != ENDING_NONE) {
-        bool has_signal;
-        *has_moved_out = true;
-        TRY(code_lanes_fill(decide, run, &has_signal));
-        return has_signal ? PAWL_OK : function_end(decide, run);
-    }
+    if (code->ending != ENDING_NONE)
+        return end_proceed(decide, run, has_moved_out);
 
     if (code->phase == CODE_CLEANING_UP && run_has_rules_2(&run->row) &&
-        first->frames[1].timeout_us == 0)
+        first->frames[1].timeout_us == 0 &&
+        (code->is_holding || run->row.stopping.children.count == 0))
         TRY(clean_up_timer_set(decide, run));
     if (code->is_holding && code->cancelled_us == 0 && !code->has_more) {
         *has_moved_out = true;

@@ -8,12 +8,14 @@
 #include "workflow/definition/read/node.h"
 #include "workflow/run/attempts/lease.h"
 #include "workflow/run/attempts/report.h"
+#include "workflow/run/cancels/stopping.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/eval/attributes.h"
 #include "workflow/run/events/reply.h"
+#include "workflow/run/events/succession.h"
 #include "workflow/run/execute/compensate.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/paging/page_in.h"
@@ -36,7 +38,6 @@ enum {
     TURN_ROW_BYTES_MAX = 3 << 20, /* with the values of its inputs */
     SIGNAL_TYPES_MAX = 64,
     STATE_BYTES_MAX = 16 << 10,
-    FORWARDED_BYTES_MAX = 2 << 20, /* of the signals that a continuation passes on */
     PAGE_TURNS_MAX = 256,
     PAGE_BYTES_MAX = 1 << 20,
 };
@@ -167,20 +168,25 @@ static enum pawl_error error_make(struct decide *decide, struct bytes given,
     return wf_scratch_take(decide, begin, error_out);
 }
 
+/* The engine deals with those of cancelled children before the run continues (code.c). */
+static bool has_compensations(const struct run *run)
+{
+    for (size_t i = 0; i < run->undo_count; i++)
+        if (run->undos[i].cancelled_child == CHILD_NOT_CANCELLED)
+            return true;
+    return false;
+}
+
 static enum pawl_error continuation_check(struct decide *decide, const struct run *run)
 {
-    const struct pending_event *arrivals = run->row.arrivals.elements;
-    size_t bytes = 0;
-    if (run->undo_count > 0 || code_lanes_may_capture(run_code(&run->row), UINT32_MAX))
+    if (has_compensations(run) || code_lanes_may_capture(run_code(&run->row), UINT32_MAX))
         return code_turn_reject(decide, "a run cannot continue as a new one while it has "
                                         "compensations; await its steps, and commit first");
     if (run->row.is_unnamed && !id128_is_none(run->row.behind))
         return code_turn_reject(decide, "a run with a generated ID cannot continue as a new one "
                                         "while other runs are queued for that ID");
 
-    for (size_t i = 0; i < run->row.arrivals.count; i++)
-        for (size_t k = 0; k < run->slot_count; k++)
-            bytes += run->slots[k].number == arrivals[i].value ? run->slots[k].value.size : 0;
+    const size_t bytes = wf_forwarded_bytes(run);
     if (bytes > FORWARDED_BYTES_MAX)
         return code_turn_reject(decide,
                                 "the unconsumed signals have %zu bytes, and a new run can receive "
@@ -292,6 +298,8 @@ static enum pawl_error events_apply(struct decide *decide, struct run *run, cons
     struct node_elements events = node_elements_of(turn->events);
     uint32_t command_count = 0;
     bool is_first = code->turn_count == 1;
+    const size_t stopping_before = run->row.stopping.children.count;
+    const uint32_t operation_before = code->operation_last;
     pack_text(decide->scratch, "events");
     pack_array(decide->scratch, events.left);
 
@@ -315,6 +323,9 @@ static enum pawl_error events_apply(struct decide *decide, struct run *run, cons
         TRY(command_apply(decide, run, &event, offset, postponed));
         pack_value(decide->scratch, event);
     }
+
+    /* A function can request its clean-up before another of its branches cancels a child. */
+    wf_stopping_backdate(run, stopping_before, operation_before);
     return PAWL_OK;
 }
 

@@ -662,6 +662,13 @@ static void undo_completed(const struct page *page, struct story *story,
         undo_remove(story, story->undo_count - 1);
 }
 
+/* Several compensations of one task can be those of children, so any of them stands for this. */
+static void child_stopped(struct story *story, const struct journal_event *event)
+{
+    if (event->task.size > 0 && event->detail.size == 0)
+        undo_forget(story, sim_task_name(event->task), 0);
+}
+
 static void step_skipped(const struct page *page, struct story *story,
                          const struct journal_event *event)
 {
@@ -726,10 +733,44 @@ static void clean_up_check(const struct page *page, struct story *story,
                  (ull)page->index, story->workflow_id);
 }
 
+/* A cancelled child has finished before its parent hears so, and before the parent cleans up. The
+ * parent discards its compensation only if it has no effects. */
+static void stopping_check(const struct page *page, struct story *story,
+                           const struct journal_event *event)
+{
+    const struct story *child =
+        child_of(page->promises, &(struct story_step){.child = event->session});
+    if (event->kind == EV_CHILD_STOPPED && child != NULL && !child->is_given_up &&
+        (!child->is_ended || (event->task.size > 0 && event->detail.size == 0 &&
+                              child->undo_count > 0 && child->has_failed)))
+        sim_fail(page->sim, "P9", "entry %llu: %s takes %s for stopped and without effects",
+                 (ull)page->index, story->workflow_id, child->workflow_id);
+
+    if (event->kind == EV_COMPENSATION_CAPTURED && event->due_us != 0) {
+        story->stopping = (struct story_step){.child = event->session};
+        story->stopping_due_us = event->due_us;
+    }
+
+    /* A shielded step has the same name, but an even ID, and was requested before the cancel. */
+    const bool starts_clean_up = event->kind == EV_STEP_SCHEDULED && event->attempt == 1 &&
+                                 event_operation(event->items) % 2 == 1 &&
+                                 bytes_equal(sim_task_name(event->task), BYTES_LITERAL("tidy"));
+    child = child_of(page->promises, &story->stopping);
+    if (starts_clean_up && story->is_cancelled && child != NULL && !child->is_ended &&
+        child->unwanted_us != 0 && page->entry->clock_us < story->stopping_due_us)
+        sim_fail(page->sim, "P9", "entry %llu: %s cleans up while %s is still stopping",
+                 (ull)page->index, story->workflow_id, child->workflow_id);
+}
+
 static void story_goes_on(const struct page *page, struct story *story,
                           const struct journal_event *event)
 {
     silent_workers_follow(page->sim, page->index, event);
+    stopping_check(page, story, event);
+    if (event->kind == EV_CHILD_STOPPED) { /* also in a run that has finished */
+        child_stopped(story, event);
+        return;
+    }
     if (event->kind == EV_CONTROLLED && bytes_equal(event->type, BYTES_LITERAL("settle"))) {
         /* Neither reopens a finished run. */
         (settles_for_worker(event) ? step_ruled_out : step_settled)(story, event);
@@ -795,6 +836,8 @@ static void past_lived(const struct page *page, struct story *story,
         step_find(story, event->step)->is_completed = true;
     else if (event->kind == EV_COMPENSATION_CAPTURED)
         undo_captured(story, event);
+    else if (event->kind == EV_CHILD_STOPPED)
+        child_stopped(story, event);
     else if (settles_for_worker(event))
         step_ruled_out(story, event);
     else if (event->kind == EV_UNDO_COMPLETED && story->undo_count > 0)

@@ -68,6 +68,8 @@ struct story { /* of one run */
     uint64_t unwanted_us;        /* since when that one does not; 0: it does */
     bool is_unwanted_in_pause;   /* that, or the same of an ancestor, was in a paused cluster */
     bool is_given_up;            /* a person goes on without what it does */
+    struct story_step stopping;  /* only its `child`: the one that the run has cancelled last */
+    uint64_t stopping_due_us;    /* when the wait for that one ends */
     struct story_step *steps;
     size_t step_count, step_capacity;
     struct story_end *ends;

@@ -1,0 +1,98 @@
+#include "workflow/run/reports/child_stop.h"
+
+#include "workflow/rows/find.h"
+#include "workflow/run/cancels/stopping.h"
+#include "workflow/run/eval/undo.h"
+#include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/family.h"
+#include "workflow/run/recovery/abandoned.h"
+#include "workflow/run/recovery/commit.h"
+#include "workflow/run/recovery/effects.h"
+#include "workflow/run/state/retention.h"
+
+/* A child that has never started has left nothing. Nobody knows that of a deleted one. */
+static enum pawl_error missing_judge(struct decide *decide, struct child_stop *stop)
+{
+    struct request_row request;
+    const enum pawl_error error =
+        changes_get_row(&decide->changes, TABLE_REQUEST, key_run(decide->arena, stop->child),
+                        &schema_request_row, &request);
+    stop->needs_compensation = error != PAWL_OK || !id128_is_none(request.run);
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
+/* The compensation of a call with `commit: workflow` is also what asks about that commit. */
+static bool may_commit_run(const struct run *run, uint32_t number, const struct run_row *child)
+{
+    for (size_t i = 0; i < run->undo_count; i++)
+        if (run->undos[i].number == number &&
+            wf_undo_commits_workflow(run->definition, &run->undos[i]))
+            return run_commits_parent(child) || child->status == RUN_TERMINATED;
+    return false;
+}
+
+static bool has_child(const struct token_row *place, struct id128 child)
+{
+    return place->awaited.is_child && id128_equal(place->awaited.session, child);
+}
+
+/* Returns whether the run compensates the child already, or a retry could take its result. */
+static bool is_still_wanted(const struct run *run, struct id128 child)
+{
+    if (!run_status_is_open(run->row.status))
+        return true;
+    for (const struct token *token = run->tokens; token != nullptr; token = token->next)
+        if (has_child(&token->row, child))
+            return true;
+
+    const struct code_row *code = run_code(&run->row);
+    const struct code_operation *operations = code != nullptr ? code->operations.elements : nullptr;
+    for (size_t i = 0; code != nullptr && i < code->operations.count; i++)
+        if (operations[i].place.count > 0 && has_child(operations[i].place.elements, child))
+            return true;
+    return false;
+}
+
+/* A child has compensations left only if it had finished before the cancel arrived. */
+static enum pawl_error child_judge(struct decide *decide, struct run *run, struct id128 id,
+                                   const struct run_row *child, struct child_stop *stop)
+{
+    const uint32_t number = wf_undo_of_child(run, stop->child);
+    bool has_work = child->undos.count > 0;
+    if (!has_work)
+        TRY(wf_children_have_work(decide, id, &child->tokens, &has_work));
+
+    stop->needs_compensation = has_work || may_commit_run(run, number, child);
+    stop->has_committed = child->has_committed;
+    if (wf_work_may_last(child))
+        wf_work_lasts(run);
+    return has_work && !is_still_wanted(run, stop->child) ? wf_abandoned_child(decide, run, number)
+                                                          : PAWL_OK;
+}
+
+enum pawl_error wf_child_stop(struct decide *decide, const struct errand *errand)
+{
+    struct run run;
+    enum pawl_error error = wf_run_load_header(decide, errand->parent.run, &run);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    if (!wf_stop_is_expected(&run, errand->child))
+        return PAWL_OK;
+    TRY(wf_run_define(decide, &run));
+
+    struct child_stop stop = {.child = errand->child};
+    struct run_row child;
+    struct id128 id;
+    error = find_child(&decide->changes, run.id, errand->child, &id, &child);
+    if (error == PAWL_OK && !wf_has_stopped(&child))
+        return PAWL_OK;
+    if (error == PAWL_E_NOT_FOUND)
+        TRY(missing_judge(decide, &stop));
+    else
+        TRY(error == PAWL_OK ? child_judge(decide, &run, id, &child, &stop) : error);
+
+    TRY(wf_stop_record(decide, &run, &stop));
+    TRY(wf_advance(decide, &run));
+    TRY(wf_stop_announce(decide, &run));
+    return wf_run_finish(decide, &run);
+}
