@@ -6,6 +6,20 @@
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 
+static bool is_strict;
+
+void mistake_check_begin(void)
+{
+    const char *question = getenv(MISTAKE_VARIABLE);
+
+    is_strict = question == NULL || strcmp(question, MISTAKE_START) != 0;
+}
+
+bool mistake_is_tolerated(void)
+{
+    return !is_strict;
+}
+
 static void report(const struct reason_value *values, size_t count)
 {
     if (getenv(MISTAKE_VARIABLE) == NULL)

@@ -8,6 +8,8 @@
 #include "proto/base/error.h"
 
 #define MISTAKE_VARIABLE "PAWL_SERVE_CHECK"
+/* The variable's value if the question is only whether the program could start. */
+#define MISTAKE_START "start"
 
 /* Reports the option, named without its `--`, unless `error` is PAWL_OK. Returns `error`. */
 enum pawl_error mistake_in_option(const char *option, enum pawl_error error);
@@ -15,5 +17,10 @@ enum pawl_error mistake_in_option(const char *option, enum pawl_error error);
 void mistake_in_element(const char *option, struct bytes element);
 /* `problem` is the error's message without its position. */
 void mistake_in_file(const char *path, uint32_t line, uint32_t column, const char *problem);
+
+/* A program can run in spite of some mistakes, which only --check rejects. Call this for that
+ * option, before the settings are read. It also works without the variable. */
+void mistake_check_begin(void);
+bool mistake_is_tolerated(void);
 
 #endif

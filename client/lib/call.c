@@ -1,4 +1,5 @@
 /* Calls about workflows: arguments become the message of a request. */
+#include "client/lib/nonce.h"
 #include "client/lib/options.h"
 #include "client/lib/published.h"
 #include "client/lib/question.h"
@@ -37,8 +38,8 @@ static enum pawl_error reuse_encode(enum pawl_on_reuse on_reuse, uint8_t *policy
     return PAWL_OK;
 }
 
-static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *given, struct way way,
-                                struct pawl_diag *diag)
+static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *given, uint64_t nonce,
+                                struct way way, struct pawl_diag *diag)
 {
     struct buffer input = {0}, attributes = {0};
     struct pawl_start start = {.size = sizeof start};
@@ -69,6 +70,7 @@ static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *give
             .traceparent = traceparent_valid(bytes_string(start.traceparent)),
             .baggage = bytes_string(start.baggage),
             .start_at_us = start.start_at_us,
+            .nonce = nonce,
         };
         /* An older leader rejects a kind that it does not know, but would ignore the time. */
         const enum request_kind kind = start.start_at_us != 0 ? REQUEST_START_AT : REQUEST_START;
@@ -84,18 +86,24 @@ static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *give
     return error;
 }
 
-enum pawl_error pawl_start(struct pawl *pawl, const struct pawl_start *start,
-                           struct pawl_answer **answer_out, struct pawl_diag *diag)
+enum pawl_error start_with_nonce(struct pawl *pawl, const struct pawl_start *start, uint64_t nonce,
+                                 struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
     if (answer_out != NULL)
         *answer_out = NULL;
-    return start_by(pawl, start, waiting_way(answer_out), diag);
+    return start_by(pawl, start, nonce, waiting_way(answer_out), diag);
+}
+
+enum pawl_error pawl_start(struct pawl *pawl, const struct pawl_start *start,
+                           struct pawl_answer **answer_out, struct pawl_diag *diag)
+{
+    return start_with_nonce(pawl, start, 0, answer_out, diag);
 }
 
 enum pawl_error pawl_start_async(struct pawl *pawl, const struct pawl_start *start,
                                  pawl_answered answered, void *user, struct pawl_diag *diag)
 {
-    return start_by(pawl, start, async_way(answered, user), diag);
+    return start_by(pawl, start, 0, async_way(answered, user), diag);
 }
 
 /* show, history, result */
@@ -404,8 +412,8 @@ enum pawl_error pawl_control_async(struct pawl *pawl, const struct pawl_control 
 /* publish */
 
 static enum pawl_error publish_ask(struct pawl *pawl, const struct pawl_publish *publish,
-                                   struct bytes event, struct bytes input, struct way way,
-                                   struct pawl_diag *diag)
+                                   struct bytes event, struct bytes input, uint64_t nonce,
+                                   struct way way, struct pawl_diag *diag)
 {
     struct msg_publish message = {
         .namespace_name = question_namespace(pawl),
@@ -420,6 +428,7 @@ static enum pawl_error publish_ask(struct pawl *pawl, const struct pawl_publish 
         .version = bytes_string(publish->version),
         .input = input,
         .baggage = bytes_string(publish->baggage),
+        .nonce = nonce,
     };
     TRY(reuse_encode(publish->on_reuse, &message.on_reuse, diag));
     if (publish->run != NULL && !id128_parse(bytes_string(publish->run), &message.run))
@@ -442,7 +451,7 @@ static enum pawl_error publish_ask(struct pawl *pawl, const struct pawl_publish 
 }
 
 static enum pawl_error publish_by(struct pawl *pawl, const struct pawl_publish *given,
-                                  struct way way, struct pawl_diag *diag)
+                                  uint64_t nonce, struct way way, struct pawl_diag *diag)
 {
     struct pawl_publish publish = {.size = sizeof publish};
     struct buffer event = {0}, input = {0};
@@ -459,7 +468,8 @@ static enum pawl_error publish_by(struct pawl *pawl, const struct pawl_publish *
     if (error == PAWL_OK && publish.input_json != NULL)
         error = json_read_input(bytes_string(publish.input_json), NULL, &input, diag);
     if (error == PAWL_OK)
-        error = publish_ask(pawl, &publish, buffer_bytes(&event), buffer_bytes(&input), way, diag);
+        error = publish_ask(pawl, &publish, buffer_bytes(&event), buffer_bytes(&input), nonce, way,
+                            diag);
     buffer_done(&input);
     buffer_done(&event);
     return error;
@@ -468,13 +478,20 @@ static enum pawl_error publish_by(struct pawl *pawl, const struct pawl_publish *
 enum pawl_error pawl_publish(struct pawl *pawl, const struct pawl_publish *publish,
                              struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
-    return publish_by(pawl, publish, waiting_way(answer_out), diag);
+    return publish_with_nonce(pawl, publish, 0, answer_out, diag);
+}
+
+enum pawl_error publish_with_nonce(struct pawl *pawl, const struct pawl_publish *publish,
+                                   uint64_t nonce, struct pawl_answer **answer_out,
+                                   struct pawl_diag *diag)
+{
+    return publish_by(pawl, publish, nonce, waiting_way(answer_out), diag);
 }
 
 enum pawl_error pawl_publish_async(struct pawl *pawl, const struct pawl_publish *publish,
                                    pawl_answered answered, void *user, struct pawl_diag *diag)
 {
-    return publish_by(pawl, publish, async_way(answered, user), diag);
+    return publish_by(pawl, publish, 0, async_way(answered, user), diag);
 }
 
 /* list */

@@ -8,6 +8,7 @@ in:
     start:
       definition: order
       workflowId: order-${ .id }
+      onReuse: allow # a later upload can place it again
       # An order that an upload repeats starts one run.
       requestId: ${ $record.headers.upload // "manual" }/${ .id }
 out:

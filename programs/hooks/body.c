@@ -143,6 +143,10 @@ enum pawl_error body_read(const char *namespace_name, const struct endpoint *end
     if (error == PAWL_OK)
         return PAWL_OK;
 
+    body->is_compressed = error == PAWL_E_INVALID && !body->is_unstored && post_is_compressed(post);
+    if (body->is_compressed)
+        return diag_fail(diag, error, COMPRESSION_PROBLEM);
+
     const char *text = cause.text[0] != '\0' ? cause.text : pawl_error_text(error);
     if (syntax == SYNTAX_FORM || syntax == SYNTAX_FILE || body->is_unstored)
         return diag_fail(diag, error, "%s", text);

@@ -8,7 +8,8 @@
 struct body {
     struct buffer data, rounded; /* as in struct rule_input */
     bool is_multipart;
-    bool is_unstored; /* the error is one of the file store, and not of the body */
+    bool is_unstored;   /* the error is one of the file store, and not of the body */
+    bool is_compressed; /* that is the cause of the error */
 };
 
 /* Returns true if reading the body can wait for the file store. It then needs little memory. */

@@ -146,5 +146,8 @@ struct reply callback_answer(struct pawl *pawl, const char *path, const struct p
     if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT) /* the reason can quote the body */
         *diag = (struct pawl_diag){0};
     arena_done(&arena);
+    if (error == PAWL_E_INVALID && post_is_compressed(post))
+        return (struct reply){VERDICT_UNVERIFIED, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE,
+                              COMPRESSION_PROBLEM};
     return reply_of(error);
 }

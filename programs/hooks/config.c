@@ -11,8 +11,7 @@ static const struct rule_source deliveries = {
     .noun = "delivery",
     .can_reply = true,
     .can_split = true,
-    .event_defaults =
-        "{id: $delivery.id, source: (\"/hooks\" + $delivery.path), type: $delivery.path[1:]}"};
+    .event_defaults = "{source: (\"/hooks\" + $delivery.path), type: $delivery.path[1:]}"};
 
 static bool is_callback(const char *path)
 {
@@ -176,6 +175,30 @@ static enum pawl_error query_use_check(const struct document *document, struct b
                          "a replay with another query would take effect again");
 }
 
+/* The presets know their senders. Any other sender can post equal bodies for different events, and
+ * any sender can put an event into another batch. */
+static enum pawl_error identity_check(const struct document *document, struct bytes entry,
+                                      const struct endpoint *endpoint, struct in_rule *rule)
+{
+    const enum scheme_kind kind = endpoint->scheme.kind;
+    if (rule->has_request_id || rule->is_reply)
+        return PAWL_OK;
+
+    rule->is_identity_guessed = kind == SCHEME_TOKEN || kind == SCHEME_HMAC;
+    if (rule->items != NULL)
+        return document_fail_check(document, entry,
+                                   "with 'split', the action needs a 'requestId'; write the ID of "
+                                   "an item, such as '${ .id }', or '${ $delivery.id }' if an item "
+                                   "is repeated only at its position in an equal delivery");
+    if (!rule->is_identity_guessed)
+        return PAWL_OK;
+    return document_fail_check(document, entry,
+                               "with the scheme 'token' or 'hmac', the action needs a 'requestId'; "
+                               "write the sender's ID, such as '${ .id }' or "
+                               "'${ $delivery.headers[\"idempotency-key\"] }', or "
+                               "'${ $delivery.id }' if equal bodies are always redeliveries");
+}
+
 static enum pawl_error later_rule_check(const struct document *document, struct bytes entry,
                                         const struct endpoint *endpoint)
 {
@@ -224,6 +247,7 @@ static enum pawl_error in_read(const struct document *document, struct bytes ent
     }
     TRY(rule_read(&deliveries, document, entry, &rule));
     TRY(query_use_check(document, entry, endpoint, &rule));
+    TRY(identity_check(document, entry, endpoint, &rule));
     /* Senders retry for longer than a request ID lasts. The default workflow ID identifies the
      * delivery, so rejecting its reuse extends that time to the workflow's retention. */
     const struct bytes start = member_of(entry, "start");

@@ -37,7 +37,6 @@ struct endpoint {
 
     _Atomic uint64_t counts[VERDICT_COUNT];
     _Atomic uint64_t logged_s[VERDICT_COUNT]; /* when each was last logged */
-    atomic_bool has_logged_query, has_logged_header;
 };
 
 struct config {

@@ -268,7 +268,8 @@ static enum pawl_error rules_apply(struct reading *reading, struct arena *scratc
                                .rounded = buffer_bytes(&reading->body->rounded),
                                .event = value_null,
                                .traceparent = post_header(reading->post, "traceparent"),
-                               .now_us = clock_wall_us()};
+                               .now_us = clock_wall_us(),
+                               .can_name_own_id = true};
     struct rule_run run = {.input = &input, .scratch = scratch, .fuel = HEAVY_FUEL};
     if (!endpoint->logs_payloads)
         input.withheld_error = "an expression of the rule has failed; " CAUSE_WITHHELD;

@@ -37,7 +37,7 @@ enum verdict {
     VERDICT_REJECTED,   /* it is verified, but unusable */
     VERDICT_DEFERRED,   /* the sender has to repeat it */
     VERDICT_OVERSIZED,  /* it is too large to be verified */
-    VERDICT_DOUBTFUL,   /* its rule has met a doubtful value; the sender has to repeat it */
+    VERDICT_DOUBTFUL,   /* its rule has to be corrected, and the sender has to repeat it */
     VERDICT_COUNT,
 };
 
@@ -46,6 +46,17 @@ struct reply {
     unsigned status;
     const char *text; /* static, so that no sender learns anything about workflows */
 };
+
+#define COMPRESSION_PROBLEM "the body is compressed; send it without a Content-Encoding"
+
+/* For a body that cannot be read. A proxy may have unpacked a readable one, and kept the header. */
+static inline bool post_is_compressed(const struct post *post)
+{
+    const struct bytes coding = post_header(post, "content-encoding");
+
+    return bytes_have_prefix(post->body, BYTES_LITERAL("\x1f\x8b")) ||
+           (coding.size > 0 && strcasecmp((const char *)coding.data, "identity") != 0);
+}
 
 /* Asks the sender to repeat a request that has failed with this error. */
 static inline struct reply reply_deferred(enum pawl_error error)

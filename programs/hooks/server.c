@@ -135,56 +135,6 @@ static void reply_note(struct endpoint *endpoint, struct reply reply, const char
                   reason[0] != '\0' ? reason : reply.text);
 }
 
-/* Returns true if the query of a verified request has more than its token. */
-static bool has_parameters(const struct endpoint *endpoint, struct bytes query)
-{
-    return query.size > 0 && (endpoint->scheme.token_parameter == NULL ||
-                              memchr(query.data, '&', query.size) != NULL);
-}
-
-/* A sender may name its subject only in the query, and post equal bodies. */
-static void ignored_query_note(struct endpoint *endpoint)
-{
-    const struct scheme *scheme = &endpoint->scheme;
-    const bool is_signed_body =
-        scheme->kind != SCHEME_TOKEN && scheme->id_header == NULL && scheme->id_member == NULL;
-    const bool is_declined =
-        endpoint->query_names.size > 0 && node_elements_of(endpoint->query_names).left == 0;
-    if (is_signed_body && !is_declined && !atomic_exchange(&endpoint->has_logged_query, true))
-        log_print("warn",
-                  "no signature covers the query at %s, so deliveries that differ only in it take "
-                  "effect once; make sure that their bodies differ",
-                  endpoint->path);
-
-    if (scheme->kind == SCHEME_TOKEN && endpoint->query_names.size == 0 &&
-        !atomic_exchange(&endpoint->has_logged_query, true))
-        log_print("warn",
-                  "%s ignores the query, so deliveries that differ only in it take effect once; "
-                  "list its parameters in 'query', or set 'query: []'",
-                  endpoint->path);
-}
-
-/* A sender may tell equal bodies apart by a header. To count it unasked would change the identity
- * of deliveries that an earlier release has accepted. Only a token proves headers. */
-static void ignored_header_note(struct endpoint *endpoint, const struct post *post)
-{
-    const bool has_key = post_header(post, "idempotency-key").size > 0;
-    const bool has_name =
-        endpoint->body == BODY_FILE && post_header(post, "content-disposition").size > 0;
-    if (endpoint->scheme.kind != SCHEME_TOKEN || (!has_key && !has_name))
-        return;
-
-    bool uses_body = false;
-    for (size_t i = 0; i < endpoint->rule_count; i++)
-        uses_body |= !endpoint->rules[i].has_request_id && !endpoint->rules[i].is_reply;
-    if (uses_body && !atomic_exchange(&endpoint->has_logged_header, true))
-        log_print("warn",
-                  "at %s, equal bodies take effect once, whatever their %s; to tell them apart, "
-                  "give the action requestId: '${ $delivery.id } ${ %s }'",
-                  endpoint->path, has_key ? "Idempotency-Key" : "file name",
-                  has_key ? "$delivery.headers[\"idempotency-key\"]" : ".name");
-}
-
 /* Frees `content`. If it has a value, that is the body: a string as it is, otherwise as JSON. */
 static enum MHD_Result reply_queue(struct MHD_Connection *handle, const struct endpoint *endpoint,
                                    struct reply reply, struct buffer *content)
@@ -352,10 +302,6 @@ static enum MHD_Result request_answer(struct server *server, struct connection *
                                      &content, &diag);
     }
     reply_note(connection->endpoint, reply, diag.text);
-    if (reply.verdict == VERDICT_ACCEPTED && has_parameters(connection->endpoint, post.query))
-        ignored_query_note(connection->endpoint);
-    if (reply.verdict == VERDICT_ACCEPTED)
-        ignored_header_note(connection->endpoint, &post);
     return reply_queue(handle, connection->endpoint, reply, &content);
 }
 

@@ -79,6 +79,9 @@ static struct reply unread_reply(const struct endpoint *endpoint, const struct b
         return reply_deferred(error);
     if (error != PAWL_E_INVALID)
         return rejection_of(error);
+    if (body->is_compressed)
+        return (struct reply){VERDICT_REJECTED, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE,
+                              COMPRESSION_PROBLEM};
     const bool is_plain = endpoint->body == BODY_JSON && endpoint->query_names.size == 0;
     return (struct reply){VERDICT_REJECTED, MHD_HTTP_BAD_REQUEST,
                           is_plain ? "the body is not JSON or a form"
@@ -99,6 +102,7 @@ static struct sending request_deliver(struct pawl *pawl, const struct endpoint *
     const enum pawl_error error = request_call(pawl, request, &answer, diag);
     const enum request_outcome outcome = request_outcome(request, error, answer_reason(answer));
     const bool is_skipped = is_acknowledged(request->rule, error, answer_reason(answer));
+    const char *doubt = request_doubt(request, error, answer_reason(answer));
     struct sending sending = {.reply = accepted};
     const char *run =
         outcome == OUTCOME_ACKNOWLEDGED && answer != NULL ? pawl_answer_text(answer, "run") : NULL;
@@ -109,12 +113,12 @@ static struct sending request_deliver(struct pawl *pawl, const struct endpoint *
                         pawl_error_name(error));
     pawl_answer_free(answer);
 
-    /* The default workflow ID is the request ID, so only an earlier delivery can have used it. */
-    const bool is_late_repeat = request->rule->action == ACTION_START &&
-                                request->start.workflow_id == NULL &&
-                                (error == PAWL_E_EXISTS || error == PAWL_E_CONFLICT);
     FAILPOINT("hooks-answered");
-    if (outcome == OUTCOME_ACKNOWLEDGED || is_late_repeat)
+    if (doubt != NULL) {
+        (void)diag_fail(diag, error, "%s", doubt);
+        return (struct sending){.reply = doubtful};
+    }
+    if (outcome == OUTCOME_ACKNOWLEDGED || request_is_late_repeat(request, error))
         return sending;
 
     if (diag->text[0] == '\0')
@@ -150,8 +154,10 @@ static struct reply single_answer(struct pawl *pawl, const struct endpoint *endp
 /* An item that needs another attempt outranks one that no attempt can help. */
 static int rank_of(struct reply reply)
 {
-    static const int ranks[VERDICT_COUNT] = {
-        [VERDICT_ACCEPTED] = 1, [VERDICT_REJECTED] = 2, [VERDICT_DEFERRED] = 3};
+    static const int ranks[VERDICT_COUNT] = {[VERDICT_ACCEPTED] = 1,
+                                             [VERDICT_REJECTED] = 2,
+                                             [VERDICT_DEFERRED] = 3,
+                                             [VERDICT_DOUBTFUL] = 4};
     return ranks[reply.verdict];
 }
 

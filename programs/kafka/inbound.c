@@ -191,6 +191,7 @@ void *inbound_run(void *self)
         group_serve(inbound);
         const uint64_t now_ms = clock_monotonic_ms();
         restore_watch_advance(&inbound->restore_watch, now_ms);
+        recreation_watch_advance(&inbound->recreation_watch, &inbound->partitions, now_ms);
         const int wait_ms = partitions_advance(inbound, now_ms);
         if (now_ms >= commit_ms && !inbound->is_committing) {
             offsets_commit(inbound, true);
@@ -275,6 +276,7 @@ void inbound_probe(struct inbound *inbound, rd_kafka_t *kafka, int timeout_ms)
     }
     pthread_mutex_unlock(&inbound->mutex);
     rd_kafka_topic_partition_list_destroy(list);
+    recreation_watch_ask(&inbound->recreation_watch, kafka);
 }
 
 static double lag_of(const struct inbound *inbound, const struct partition *partition)

@@ -3,6 +3,7 @@
 #ifndef PAWL_KAFKA_INBOUND_H
 #define PAWL_KAFKA_INBOUND_H
 
+#include "programs/kafka/recreation.h"
 #include "programs/kafka/registry/registry.h"
 #include "programs/kafka/restore.h"
 
@@ -10,6 +11,7 @@ struct inbound {
     struct delivery delivery;
     struct client consumer;
     struct restore_watch restore_watch;
+    struct recreation_watch recreation_watch;
     struct registry registry;
     struct pawl_loop *loop;
     int wake_fd; /* librdkafka signals this eventfd */
@@ -26,7 +28,8 @@ MUST_USE enum pawl_error inbound_open(struct inbound *inbound, struct bridge *br
 /* A thread's function. Once the bridge is stopping, commits and leaves the group. */
 void *inbound_run(void *inbound);
 
-/* Asks Kafka for the partitions' end offsets, which a paused partition does not fetch. Blocks. */
+/* Asks Kafka for the partitions' end offsets, which a paused partition does not fetch, and about
+ * their landmarks. Blocks. */
 void inbound_probe(struct inbound *inbound, rd_kafka_t *kafka, int timeout_ms);
 /* Returns false if a partition is stopped, or waits for a schema registry that is failing. */
 bool inbound_is_ready(struct inbound *inbound, struct pawl_diag *problem_out);

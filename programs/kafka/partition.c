@@ -152,6 +152,8 @@ static void request_settle(struct record *record, enum pawl_error error, struct 
     if (exit_code_of(error) == EXIT_DENIED || error == PAWL_E_WRONG_CLUSTER)
         bridge_fail(partition->delivery->bridge, error, detail);
     if (outcome == OUTCOME_RETRY) {
+        const char *doubt = request_doubt(&record->request, error, reason);
+        detail = doubt != NULL ? doubt : detail;
         record_retry(record, "", detail[0] != '\0' ? detail : pawl_error_text(error));
         return;
     }
@@ -239,7 +241,7 @@ static void dead_letter_send(struct delivery *delivery, struct record *record)
 
 /* ---- consuming ---- */
 
-/* Adds the record to the window, or holds it until its schema is known. */
+/* Adds the record to the window, or holds it until its schema is known or its rule is corrected. */
 static void record_translate(struct partition *partition, struct record *record)
 {
     struct delivery *delivery = partition->delivery;
@@ -249,12 +251,14 @@ static void record_translate(struct partition *partition, struct record *record)
         request_make(&delivery->bridge->mapping, partition->topic, record->message,
                      &delivery->scratch, &record->request, &diag);
     const bool is_failing = error == PAWL_E_NOT_READY && diag.text[0] != '\0';
-    if (is_failing)
+    const bool is_undecided = record->request.is_undecided;
+    if (is_failing || is_undecided)
         pause_log(record, "", diag.text);
     partition->is_registry_failing = is_failing;
-    partition->held = error == PAWL_E_NOT_READY ? record : NULL;
+    partition->held = error == PAWL_E_NOT_READY || is_undecided ? record : NULL;
     if (partition->held != NULL) {
-        partition->held_until_ms = clock_monotonic_ms() + SCHEMA_POLL_MS;
+        partition->held_until_ms =
+            clock_monotonic_ms() + (is_undecided ? PAUSE_LOG_MS : SCHEMA_POLL_MS);
         return;
     }
     record->entry.bytes = record->message->value.size + record->request.storage.size;
@@ -286,27 +290,38 @@ static void gap_check(struct partition *partition, int64_t offset)
                partition->topic->name);
 }
 
-static void offset_check(struct partition *partition, int64_t offset)
+/* No record precedes the one at `offset`, so every backup has its checkpoint. */
+static void checkpoints_restart(struct partition *partition, int64_t offset)
 {
-    struct delivery *delivery = partition->delivery;
-    if (offset < partition->taken_offset) {
-        partition->counts->resets++;
-        bridge_log(delivery->bridge, "warn",
-                   "partition %d of %s went back from offset %lld to %lld: the topic was recreated "
-                   "or truncated",
-                   partition->number, partition->topic->name, (long long)partition->taken_offset,
-                   (long long)offset);
-    } else if (partition->taken_offset != WINDOW_OFFSET_NONE) {
-        if (offset > partition->taken_offset)
-            gap_check(partition, offset);
-        return;
-    }
-    /* No record precedes this one, so every backup has its checkpoint. */
     const struct checkpoint first = {
-        {delivery->position.cluster, 0}, offset, (int64_t)(clock_wall_ms() / 1000)};
-    partition->checkpoints.count = 0;
+        {partition->delivery->position.cluster, 0}, offset, (int64_t)(clock_wall_ms() / 1000)};
+
+    partition->checkpoints = (struct checkpoints){0};
     if (!id128_is_none(first.position.cluster))
         (void)checkpoints_note(&partition->checkpoints, first);
+}
+
+void partition_note_new_log(struct partition *partition, int64_t offset)
+{
+    partition->counts->resets++;
+    bridge_log(partition->delivery->bridge, "warn",
+               "partition %d of %s went back from offset %lld to %lld: the topic was recreated or "
+               "truncated",
+               partition->number, partition->topic->name, (long long)partition->taken_offset,
+               (long long)offset);
+    partition->timestamp_ms = 0;
+    partition->landmark_due_ms = 0;
+    checkpoints_restart(partition, offset);
+}
+
+static void offset_check(struct partition *partition, int64_t offset)
+{
+    if (offset < partition->taken_offset)
+        partition_note_new_log(partition, offset);
+    else if (partition->taken_offset == WINDOW_OFFSET_NONE)
+        checkpoints_restart(partition, offset);
+    else if (offset > partition->taken_offset)
+        gap_check(partition, offset);
 }
 
 /* The end of the partition enters the window as a record that is done, so that the committed offset
@@ -328,6 +343,7 @@ static enum pawl_error record_add(struct partition *partition, const rd_kafka_me
     arena_reset(&partition->delivery->scratch);
     struct message message = message_of(consumed, &partition->delivery->scratch);
     message.topic = partition->topic->name;
+    partition->timestamp_ms = message.timestamp_ms;
     if (message.is_failed || (record->message = message_copy(&message)) == NULL) {
         record_free(record);
         return PAWL_E_NO_MEMORY;

@@ -19,7 +19,7 @@ struct delivery {
     rd_kafka_t *consumer;
     struct log_position position; /* as last read from pawl; without a cluster: unknown */
     struct arena scratch;
-    bool is_any_held; /* a partition waits for a schema, which may delay a signal's start */
+    bool is_any_held; /* a partition holds a record, which may delay a signal's start */
 };
 
 /* restore.c moves a partition through these. Records are sent only in PHASE_READING. */
@@ -43,7 +43,7 @@ struct partition {
     int64_t taken_offset;     /* follows the last record that was consumed; may be NONE */
     int64_t committed_offset; /* as confirmed by Kafka; NONE asks for a commit */
     uint64_t quiet_until_ms;  /* no pause is logged before this time */
-    struct record *held;      /* waits for its schema outside the window; no record passes it */
+    struct record *held;      /* waits outside the window, as for its schema; none passes it */
     uint64_t held_until_ms;
 
     enum partition_phase phase;
@@ -51,6 +51,11 @@ struct partition {
     bool is_asked, is_restored; /* the open question covers it; an answer has reported a restore */
     int64_t asked_offset;       /* was done when that question was sent */
     size_t candidate_count;     /* of the checkpoints, while tracing: the others were lost */
+
+    /* For recreation.c. */
+    int64_t timestamp_ms; /* of the last record that was consumed; 0: none */
+    uint64_t landmark_due_ms;
+    bool is_landmark_checked;
 
     /* Other threads use these for metrics. */
     _Atomic int64_t position;   /* of the first record that is not done; negative: unknown */
@@ -75,6 +80,8 @@ struct partition *partition_find(const struct partitions *partitions,
                                  const rd_kafka_topic_partition_t *wanted);
 /* Discards the window, and expects the record at `offset` next. */
 void partition_reset(struct partition *partition, int64_t offset);
+/* Records that the partition's log was replaced, and continues with `offset`. */
+void partition_note_new_log(struct partition *partition, int64_t offset);
 /* Takes no more records until the partition is assigned again. */
 void partition_stop(struct partition *partition, const char *reason);
 /* Retires the records that are done. */

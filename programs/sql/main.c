@@ -14,6 +14,7 @@
 #include "programs/sql/outbox/delivered.h"
 #include "programs/sql/steps/keys.h"
 #include "programs/sql/worker.h"
+#include "runtime/mistake.h"
 #include "runtime/variables.h"
 
 enum { CONCURRENCY = 64, REQUEST_TIMEOUT_MS = 3000, SCHEMA_BYTES = 4096 };
@@ -135,6 +136,8 @@ static enum exit_code serve(const struct arguments *given)
     struct arguments arguments = *given;
     struct pawl_diag diag = {0};
     enum pawl_error error = service_begin(&arguments, "PAWL_SQL", &diag);
+    if (arguments.values[OPTION_CHECK] != NULL)
+        mistake_check_begin();
     if (error == PAWL_OK)
         error = databases_read(&arguments, &diag);
     if (error == PAWL_OK && arguments.values[OPTION_CHECK] != NULL) {

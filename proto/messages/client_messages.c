@@ -202,6 +202,8 @@ static const struct field start_fields[] = {
           .meaning = "the caller has chosen no on_reuse, which is 0; a finished id is an error"),
     FIELD(struct msg_start, start_at_us, 13, FIELD_U64,
           .meaning = "when the run is to begin, in microseconds since 1970; 0: now"),
+    FIELD(struct msg_start, nonce, 14, FIELD_U64,
+          .meaning = "counts as content when the request id is compared; 0: none"),
 };
 SCHEMA_LOOPS(start)
 const struct schema schema_start = SCHEMA_LOOPED("start", struct msg_start, start);
@@ -354,6 +356,7 @@ static const struct field publish_fields[] = {
     FIELD(struct msg_publish, baggage, 14, FIELD_STRING, .max = BAGGAGE_BYTES_MAX,
           .meaning = "to start"),
     FIELD(struct msg_publish, started_run, 15, FIELD_ID, .meaning = "the newest of its lineage"),
+    FIELD(struct msg_publish, nonce, 16, FIELD_U64, .meaning = "as in a start"),
 };
 const struct schema schema_publish = SCHEMA("publish", struct msg_publish, publish_fields);
 

@@ -188,6 +188,7 @@ struct msg_start {
     struct bytes traceparent; /* of the caller; empty: none */
     struct bytes baggage;     /* likewise */
     uint64_t start_at_us;     /* since 1970; 0: now */
+    uint64_t nonce; /* counts as content, so that only the sender's own retry is equal; 0: none */
 };
 
 enum report_outcome {
@@ -373,6 +374,7 @@ struct msg_publish {
     uint8_t on_reuse;         /* likewise */
     struct bytes baggage;     /* likewise */
     struct id128 started_run; /* as in struct msg_target */
+    uint64_t nonce;           /* as in struct msg_start */
 };
 
 enum retention_change { RETENTION_RULE, RETENTION_SUSPEND, RETENTION_RESUME };

@@ -165,7 +165,7 @@ namespaces:
       in:
         - path: /paid
           verify: { scheme: token, secret: { env: WEBHOOK_SECRET } }
-          event: { type: paid }
+          event: { type: paid, requestId: '${ $delivery.id }' }
 """)
     services = compose.read_services(PAWL_FILE=settings, **SECRETS)
     mounted = compose.build_images(test, services)

@@ -35,7 +35,11 @@ namespaces:
       in:
         - path: /payments
           verify: { scheme: token, secret: { env: PAYMENTS_SECRET } }
-          start: { definition: paid, workflowId: 'order-${ .order }' }
+          start:
+            definition: paid
+            workflowId: order-${ .order }
+            onReuse: reject
+            requestId: ${ .order }
 dev:
   workers:
     app: touch worker-ran

@@ -185,7 +185,8 @@ class Shop:
     def delivers(self, body):
         """Posts to a webhook whose rule has the largest `maxBodySize`, and selects all."""
         rule = {'path': '/a', 'verify': {'scheme': 'token', 'secret': {'env': 'SECRET'}},
-                'maxBodySize': '32MiB', 'start': {'definition': 'await'}}
+                'maxBodySize': '32MiB',
+                'start': {'definition': 'await', 'requestId': '${ $delivery.id }'}}
         rules = json.dumps({'namespace': self.test.shop, 'in': [rule]})
         hooks = Hooks(self.test, self.test.write('hooks.yaml', rules),
                       environment={'SECRET': 's'}).start()

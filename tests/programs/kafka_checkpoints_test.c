@@ -71,6 +71,30 @@ static void a_former_cluster_keeps_its_last_one(void **state)
     assert_int_equal(list.at[1].offset, 100 - 24);
 }
 
+/* Release 0.8.0 reads a landmark as one more checkpoint, and no more than CHECKPOINTS_KEPT. */
+static void a_landmark_is_stored_within_the_limit(void **state)
+{
+    char text[CHECKPOINTS_TEXT_BYTES];
+    struct checkpoints read;
+    (void)state;
+    list = (struct checkpoints){.landmark = {1700000000001, 7}};
+    assert_true(note(a, 1, 10, 100));
+    checkpoints_format(&list, text);
+    assert_string_equal(text, "pawl1 1700000000001-ffffffff-ffff-ffff-ffff-ffffffffffff,7,0 1-" A
+                              ",10,100");
+
+    for (int64_t hour = 1; hour < CHECKPOINTS_KEPT; hour++)
+        assert_true(note(b, hour, 10 + hour, 3600 * hour));
+    checkpoints_format(&list, text);
+    checkpoints_parse(bytes_string(text), &read);
+    assert_int_equal(read.landmark.timestamp_ms, 1700000000001);
+    assert_int_equal(read.landmark.offset, 7);
+    assert_int_equal(read.count, CHECKPOINTS_KEPT - 1);
+    assert_true(id128_equal(read.at[0].position.cluster, a));
+    assert_true(id128_equal(read.at[1].position.cluster, b));
+    list = (struct checkpoints){0};
+}
+
 static void a_backup_has_those_up_to_its_index(void **state)
 {
     (void)state;
@@ -111,6 +135,7 @@ int main(void)
         cmocka_unit_test(there_is_one_for_each_hour_and_cluster),
         cmocka_unit_test(the_newest_ones_cover_a_day_and_fit_into_the_metadata),
         cmocka_unit_test(a_former_cluster_keeps_its_last_one),
+        cmocka_unit_test(a_landmark_is_stored_within_the_limit),
         cmocka_unit_test(a_backup_has_those_up_to_its_index),
         cmocka_unit_test(other_metadata_has_none)};
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -25,7 +25,7 @@ namespaces:
           verify: { scheme: token, secret: { env: UPLOAD_TOKEN } }
           body: multipart
           maxBodySize: 20MiB
-          start: { definition: read-receipt }
+          start: { definition: read-receipt, requestId: '${ $delivery.id }' }
         - path: /archive
           verify: { scheme: token, secret: { env: UPLOAD_TOKEN } }
           body: file

@@ -654,7 +654,7 @@ groups:
           sum by (cluster, path) (increase(pawl_hooks_requests_total{outcome="doubtful"}[15m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: A rule for {{ $labels.path }} has stopped for a doubtful value
+          summary: A rule for {{ $labels.path }} has deferred a doubtful delivery
           runbook: docs/operating/alerts.md#pawlwebhooksdoubtful
       - alert: PawlWebhooksOversized
         expr: |

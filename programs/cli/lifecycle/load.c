@@ -139,7 +139,7 @@ static void plan_complete(const struct machine *machine, struct plan *plan)
 }
 
 /* The file is read once, and checked with a blank secret before anything is created. */
-static enum pawl_error plan_read(const struct machine *machine, struct plan *plan,
+static enum pawl_error plan_read(const struct machine *machine, struct plan *plan, bool is_check,
                                  struct pawl_diag *diag)
 {
     struct config *config = &plan->config;
@@ -155,7 +155,9 @@ static enum pawl_error plan_read(const struct machine *machine, struct plan *pla
     plan->secret.founder = plan->stats_address = plan->sso_address = "127.0.0.1:1";
     plan->self = config->nodes;
     plan_complete(machine, plan);
-    return plan_check(plan, diag);
+
+    const bool is_start = !is_check && machine->plan == NULL && machine->dev_line == NULL;
+    return plan_check(plan, is_start ? CHECK_START : CHECK_ALL, diag);
 }
 
 /* A reload can keep the previous plan, but at a start the alternative is a cluster without this
@@ -185,7 +187,7 @@ static enum pawl_error plan_load(struct machine *machine, bool is_check, struct 
     struct plan *plan = calloc(1, sizeof *plan);
     if (plan == NULL)
         return PAWL_E_NO_MEMORY;
-    enum pawl_error error = plan_read(machine, plan, diag);
+    enum pawl_error error = plan_read(machine, plan, is_check, diag);
     if (error == PAWL_OK)
         error = mistakes_judge(machine, &plan->config, is_check, diag);
     if (error == PAWL_OK && machine->plan != NULL)

@@ -71,8 +71,8 @@ struct rejection {
 
 /* The state stays INQUIRY_NONE if there is nothing to ask. */
 static enum pawl_error inquiry_start(struct inquiry *inquiry, const struct plan *plan,
-                                     const struct spec *spec, struct arena *arena,
-                                     struct pawl_diag *diag)
+                                     const struct spec *spec, enum check_scope scope,
+                                     struct arena *arena, struct pawl_diag *diag)
 {
     struct launch launch = spec_launch(plan, spec);
     struct texts words = spec->words, environment = spec->environment;
@@ -89,7 +89,8 @@ static enum pawl_error inquiry_start(struct inquiry *inquiry, const struct plan 
 
     TEXTS_ADD(arena, &words, spec->role == ROLE_NODE ? "--check-config" : "--check");
     TEXTS_ADD(arena, &words, "--log-format=json");
-    TEXTS_ADD(arena, &environment, MISTAKE_VARIABLE "=1");
+    TEXTS_ADD(arena, &environment, MISTAKE_VARIABLE "=%s",
+              scope == CHECK_START ? MISTAKE_START : "1");
     launch.words = words.at;
     launch.environment = environment.at;
     launch.output_fd = ends[1];
@@ -163,12 +164,13 @@ static bool is_stop_pending(void)
 }
 
 /* A start or a reload needs the answer, but waits neither for a hung mount nor through a stop. */
-static enum pawl_error program_ask(struct plan *plan, const struct spec *spec, struct arena *arena,
+static enum pawl_error program_ask(struct plan *plan, const struct spec *spec,
+                                   enum check_scope scope, struct arena *arena,
                                    struct rejection *rejection, struct pawl_diag *diag)
 {
     struct inquiry inquiry = {0};
     const char *hung = NULL;
-    enum pawl_error error = inquiry_start(&inquiry, plan, spec, arena, diag);
+    enum pawl_error error = inquiry_start(&inquiry, plan, spec, scope, arena, diag);
 
     systemd_beat(); /* a slow check must not look like a supervisor that hangs */
     while (error == PAWL_OK && hung == NULL && !inquiry_read(&inquiry, BEAT_MS)) {
@@ -289,7 +291,8 @@ static bool has_mistake(const struct config *config, struct bytes node)
 }
 
 /* A program stops at its first mistake, so it is asked again without the entry that has it. */
-static enum pawl_error spec_check(struct plan *plan, struct spec *spec, struct pawl_diag *diag)
+static enum pawl_error spec_check(struct plan *plan, struct spec *spec, enum check_scope scope,
+                                  struct pawl_diag *diag)
 {
     struct config *config = &plan->config;
     const uint8_t *previous = NULL;
@@ -297,7 +300,7 @@ static enum pawl_error spec_check(struct plan *plan, struct spec *spec, struct p
         spec->role == ROLE_NODE ? config_reject : config_reject_part;
     for (size_t round = 0; round < MISTAKES_MAX; round++) {
         struct rejection rejection = {0};
-        TRY(program_ask(plan, spec, &config->arena, &rejection, diag));
+        TRY(program_ask(plan, spec, scope, &config->arena, &rejection, diag));
         if (rejection.message == NULL)
             break;
         const struct bytes node = position_take(config, &rejection);
@@ -315,10 +318,10 @@ static enum pawl_error spec_check(struct plan *plan, struct spec *spec, struct p
     return PAWL_OK;
 }
 
-enum pawl_error plan_check(struct plan *plan, struct pawl_diag *diag)
+enum pawl_error plan_check(struct plan *plan, enum check_scope scope, struct pawl_diag *diag)
 {
     for (struct spec *spec = plan->specs; spec < plan->specs + plan->spec_count; spec++)
-        TRY(spec_check(plan, spec, diag));
+        TRY(spec_check(plan, spec, scope, diag));
     return PAWL_OK;
 }
 
@@ -330,8 +333,8 @@ static enum pawl_error inquiries_start(struct start_check *check, const struct p
 {
     for (const struct spec *at = plan->specs; at < spec; at++)
         if (spec->role == ROLE_HOOKS && at->role == ROLE_GATEWAY)
-            TRY(inquiry_start(&check->gateway, plan, at, arena, why));
-    return inquiry_start(&check->own, plan, spec, arena, why);
+            TRY(inquiry_start(&check->gateway, plan, at, CHECK_START, arena, why));
+    return inquiry_start(&check->own, plan, spec, CHECK_START, arena, why);
 }
 
 static enum start_verdict verdict_find(struct start_check *check, const struct plan *plan,

@@ -4,8 +4,14 @@
 
 #include "programs/cli/serve/plan.h"
 
+enum check_scope {
+    CHECK_ALL,
+    CHECK_START, /* only the mistakes that keep a part from starting */
+};
+
 /* Records the mistakes in the plan's config. A plan with mistakes cannot be run afterwards. */
-MUST_USE enum pawl_error plan_check(struct plan *plan, struct pawl_diag *diag);
+MUST_USE enum pawl_error plan_check(struct plan *plan, enum check_scope scope,
+                                    struct pawl_diag *diag);
 
 /* One run of a program that checks its settings. */
 struct inquiry {

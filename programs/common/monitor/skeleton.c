@@ -11,6 +11,7 @@
 #include "programs/common/shell/environment.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
+#include "runtime/mistake.h"
 #include "runtime/variables.h"
 
 static struct {
@@ -119,6 +120,8 @@ static enum pawl_error service_run(const struct skeleton *skeleton, struct argum
         if (path == NULL)
             return diag_fail(diag, PAWL_E_INVALID, "pawl %s needs a %s: pawl %s FILE", noun,
                              skeleton->file_noun, noun);
+        if (arguments->values[OPTION_CHECK] != NULL)
+            mistake_check_begin();
         TRY(skeleton->file_read(skeleton->user, path, diag));
         if (arguments->values[OPTION_CHECK] != NULL) {
             skeleton->summary_print(skeleton->user, arguments, path);

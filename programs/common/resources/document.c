@@ -6,6 +6,7 @@
 #include "programs/common/shell/text_file.h"
 #include "proto/base/limits.h"
 #include "runtime/file.h"
+#include "runtime/log.h"
 #include "runtime/mistake.h"
 
 static enum pawl_error text_parse(struct document *document, struct bytes text)
@@ -69,6 +70,19 @@ enum pawl_error document_fail(const struct document *document, struct bytes node
     mistake_in_file(document->path, line, column, text);
     return diag_fail(document->diag, PAWL_E_INVALID, "%s:%u:%u: %s", path_name(document->path),
                      line, column, text);
+}
+
+enum pawl_error document_fail_check(const struct document *document, struct bytes node,
+                                    const char *text)
+{
+    if (!mistake_is_tolerated())
+        return document_fail(document, node, "%s", text);
+
+    const struct yaml_place *place =
+        yaml_place_at(&document->places, (size_t)(node.data - document->root.data));
+    log_print("warn", "%s:%u: %s", path_name(document->path), place != NULL ? place->line : 1,
+              text);
+    return PAWL_OK;
 }
 
 const char *document_path(const struct document *document, const char *path)

@@ -30,6 +30,9 @@ MUST_USE enum pawl_error document_read(const char *path, struct arena *arena,
 /* Returns PAWL_E_INVALID, with the position of `node` before the message. */
 enum pawl_error document_fail(const struct document *document, struct bytes node,
                               const char *format, ...) __attribute__((format(printf, 3, 4)));
+/* The same under --check. A program that is about to run logs the mistake, and continues. */
+MUST_USE enum pawl_error document_fail_check(const struct document *document, struct bytes node,
+                                             const char *text);
 /* Resolves a path relative to the document's directory. Returns NULL if there is no memory. */
 const char *document_path(const struct document *document, const char *path);
 

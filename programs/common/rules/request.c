@@ -2,6 +2,7 @@
 
 #include <sodium.h>
 
+#include "client/lib/nonce.h"
 #include "programs/common/rules/evaluate.h"
 #include "programs/common/rules/numbers.h"
 #include "proto/base/limits.h"
@@ -41,9 +42,11 @@ static enum pawl_error request_id_derive(const struct rule_input *input, struct 
                             bytes_string(input->scope[1]),
                             bytes_string(actions[request->rule->action]),
                             {NULL, 0}};
-    if (given.size == 0)
+    (void)value_string(given, &parts[3]);
+    if (given.size == 0 ||
+        (input->can_name_own_id && bytes_equal(parts[3], bytes_string(request->id))))
         memcpy(request->request_id, request->id, sizeof request->id);
-    else if (value_string(given, &parts[3]) && parts[3].size > 0)
+    else if (parts[3].size > 0)
         uuid_derive(parts, sizeof parts / sizeof *parts, request->request_id);
     else
         return diag_fail(diag, PAWL_E_INVALID,
@@ -270,7 +273,9 @@ enum pawl_error request_build(const struct rule_input *input, struct arena *scra
     struct rule_run run = {.input = input, .scratch = scratch, .fuel = HEAVY_FUEL};
     for (size_t i = 0; i < input->rule_count; i++) {
         bool is_match;
-        TRY(rule_test(&run, &input->rules[i], &is_match, diag));
+        const enum pawl_error error = rule_test(&run, &input->rules[i], &is_match, diag);
+        request->is_undecided = run.is_doubtful;
+        TRY(error);
         if (is_match)
             return rule_apply(&run, &input->rules[i], request, diag);
     }
@@ -288,16 +293,42 @@ enum pawl_error request_send(struct pawl *pawl, const struct request *request,
 enum pawl_error request_call(struct pawl *pawl, const struct request *request,
                              struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
+    uint64_t nonce = 0;
+    while (request->rule->is_identity_guessed && nonce == 0)
+        randombytes_buf(&nonce, sizeof nonce);
+
     return request->rule->action == ACTION_START
-               ? pawl_start(pawl, &request->start, answer_out, diag)
-               : pawl_publish(pawl, &request->publish, answer_out, diag);
+               ? start_with_nonce(pawl, &request->start, nonce, answer_out, diag)
+               : publish_with_nonce(pawl, &request->publish, nonce, answer_out, diag);
 }
 
 /* ---- answers ---- */
 
+/* The default workflow ID is the request ID. */
+bool request_is_late_repeat(const struct request *request, enum pawl_error error)
+{
+    return request->rule->action == ACTION_START && request->start.workflow_id == NULL &&
+           (error == PAWL_E_EXISTS || error == PAWL_E_CONFLICT);
+}
+
+const char *request_doubt(const struct request *request, enum pawl_error error,
+                          struct reason reason)
+{
+    if (reason_is(reason, REASON_REUSE_NOT_STATED))
+        return "its workflow ID has finished, and the rule has no 'onReuse'; set that to 'reject' "
+               "if this is a duplicate, or to 'allow' if it is new work";
+    if (request->rule->is_identity_guessed &&
+        (reason_is(reason, REASON_REQUEST_ID_REUSED) || request_is_late_repeat(request, error)))
+        return "an earlier delivery had the same body, and the rule has no 'requestId'; set that "
+               "to the sender's ID, or to ${ $delivery.id } if equal bodies are redeliveries";
+    return NULL;
+}
+
 enum request_outcome request_outcome(const struct request *request, enum pawl_error error,
                                      struct reason reason)
 {
+    if (request_doubt(request, error, reason) != NULL)
+        return OUTCOME_RETRY;
     /* The message has taken effect under an earlier version of its rule. */
     if (error == PAWL_OK || reason_is(reason, REASON_REQUEST_ID_REUSED))
         return OUTCOME_ACKNOWLEDGED;

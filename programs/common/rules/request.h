@@ -19,6 +19,7 @@ struct rule_input {
     struct bytes event;       /* $event: the attributes of a CloudEvent, or null */
     struct bytes traceparent; /* text; may be empty */
     uint64_t now_us;
+    bool can_name_own_id; /* a requestId that is the message's ID stands for that ID itself */
     /* Replaces an error of an expression that can quote the message; NULL: nothing does. If it is
      * set, the explanation of a doubt lists only the members that look like names of fields. */
     const char *withheld_error;
@@ -31,6 +32,7 @@ struct request {
     struct pawl_start start;             /* for ACTION_START */
     struct pawl_publish publish;         /* for the others */
     struct buffer storage;               /* what `start` and `publish` point to */
+    bool is_undecided; /* a condition has met a doubtful value; wait until the rule is corrected */
 };
 
 /* Derives a version 8 UUID. Changing it would repeat the messages that an upgrade redelivers. */
@@ -68,12 +70,20 @@ MUST_USE enum pawl_error rule_split(struct rule_run *run, const struct in_rule *
 /* Sends a request that has a rule, as pawl_start_async does. */
 MUST_USE enum pawl_error request_send(struct pawl *pawl, const struct request *request,
                                       pawl_answered answered, void *user, struct pawl_diag *diag);
-/* The same, but waits for the answer, which the caller frees. */
+/* The same, but waits for the answer, which the caller frees. If the rule's identity is guessed, a
+ * repeated request gets REASON_REQUEST_ID_REUSED. */
 MUST_USE enum pawl_error request_call(struct pawl *pawl, const struct request *request,
                                       struct pawl_answer **answer_out, struct pawl_diag *diag);
+/* Returns the explanation if the answer shows that only a corrected rule can tell a duplicate from
+ * new work, and otherwise NULL. The outcome of such a request is OUTCOME_RETRY. */
+const char *request_doubt(const struct request *request, enum pawl_error error,
+                          struct reason reason);
 /* Classifies pawl's answer to a request. */
 enum request_outcome request_outcome(const struct request *request, enum pawl_error error,
                                      struct reason reason);
+/* Returns true if the error shows that an earlier message with this request ID has started a
+ * workflow, although pawl may have forgotten the request. */
+bool request_is_late_repeat(const struct request *request, enum pawl_error error);
 /* Returns true if the text of this error, from a rule or from pawl, can quote the message. */
 bool request_error_can_quote(enum pawl_error error);
 

@@ -79,18 +79,12 @@ static enum pawl_error members_append(const struct reading *reading, struct byte
     return PAWL_OK;
 }
 
-static enum pawl_error start_read(const struct reading *reading, struct bytes node,
-                                  struct in_rule *rule, struct buffer *code)
+static enum pawl_error policies_read(const struct document *document, struct bytes node,
+                                     struct in_rule *rule)
 {
-    /* A rule that states no policy allows the reuse. */
     static const enum pawl_on_reuse reuses[] = {PAWL_REUSE_ALLOW, PAWL_REUSE_ALLOW_IF_FAILED,
                                                 PAWL_REUSE_REJECT};
-    const struct document *document = reading->context.document;
     unsigned on_conflict, on_reuse;
-    TRY(document_keys(document, node, "'start'",
-                      NAMES("definition", "version", "workflowId", "input", "attributes",
-                            "onConflict", "onReuse", "requestId")));
-    TRY(document_require(document, node, "'start'", "definition"));
     TRY(document_choice(document, node, "onConflict",
                         NAMES("fail", "use-existing", "terminate", "queue"), &on_conflict));
     TRY(document_choice(document, node, "onReuse", NAMES("allow", "allow-if-failed", "reject"),
@@ -100,12 +94,33 @@ static enum pawl_error start_read(const struct reading *reading, struct bytes no
     if (rule->on_conflict == PAWL_CONFLICT_QUEUE && rule->on_reuse != PAWL_REUSE_ALLOW)
         return document_fail(document, node,
                              "'onConflict: queue' reuses the workflow ID; remove 'onReuse'");
+
+    /* A start that queues or terminates is meant to follow another run. */
+    if (member_of(node, "workflowId").size == 0 || member_of(node, "onReuse").size > 0 ||
+        rule->on_conflict == PAWL_CONFLICT_QUEUE || rule->on_conflict == PAWL_CONFLICT_TERMINATE)
+        return PAWL_OK;
+    rule->on_reuse = PAWL_REUSE_UNSTATED;
+    return document_fail_check(document, node_key(node, "workflowId"),
+                               "a start with 'workflowId' needs 'onReuse'; write 'onReuse: reject' "
+                               "if an ID may run only once, or 'onReuse: allow' if it may run "
+                               "again after it has finished");
+}
+
+static enum pawl_error start_read(const struct reading *reading, struct bytes node,
+                                  struct in_rule *rule, struct buffer *code)
+{
+    const struct document *document = reading->context.document;
+    TRY(document_keys(document, node, "'start'",
+                      NAMES("definition", "version", "workflowId", "input", "attributes",
+                            "onConflict", "onReuse", "requestId")));
+    TRY(document_require(document, node, "'start'", "definition"));
     rule->can_start = true;
     rule->is_definition_fixed = !has_expression(member_of(node, "definition")) &&
                                 !has_expression(member_of(node, "version"));
     code_append(code, member_of(node, "input").size > 0 ? "{}" : "{input: .}");
     TRY(members_append(reading, node, NAMES("definition", "version", "workflowId"), true, code));
-    return members_append(reading, node, NAMES("input", "attributes"), false, code);
+    TRY(members_append(reading, node, NAMES("input", "attributes"), false, code));
+    return policies_read(document, node, rule);
 }
 
 static enum pawl_error ttl_read(const struct document *document, struct bytes node,

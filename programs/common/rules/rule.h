@@ -12,7 +12,7 @@ struct rule_program;
 /* A kind of message. */
 struct rule_source {
     const char *noun; /* "record": names a message in errors, and its variable in expressions */
-    const char *event_defaults; /* a jq object with an event's default id, source and type */
+    const char *event_defaults; /* a jq object; without an id, an event gets the request ID */
     bool can_signals_wait;      /* a signal accepts `wait` */
     bool can_reply;             /* a rule accepts `reply` */
     bool can_split;             /* a rule accepts `split` */
@@ -38,6 +38,7 @@ struct in_rule {
     uint64_t wait_ms;  /* of a signal, for its workflow to start */
     uint32_t await_ms; /* of a start, for its run's result; 0: the sender gets none */
     bool has_request_id;
+    bool is_identity_guessed;    /* an equal message may be a redelivery, or a new one */
     bool is_identified_by_query; /* `requestId` or `split` reads the message's `query` */
     bool is_reply; /* built like a start, whose input goes to the sender and not to the cluster */
     bool acknowledges[TARGET_STATE_COUNT];

@@ -3,7 +3,8 @@
 #include <stdckdint.h>
 #include <stdio.h>
 
-#define FORMAT "pawl1"
+#define FORMAT           "pawl1"
+#define LANDMARK_CLUSTER "ffffffff-ffff-ffff-ffff-ffffffffffff"
 
 /* The margin is for the difference between the clocks, and for the time that a repetition takes. */
 enum { INTERVAL_S = 3600, MARGIN_S = 3600, ID_TEXT_BYTES = 36 };
@@ -95,12 +96,24 @@ void checkpoints_format(const struct checkpoints *checkpoints,
                         char text_out[CHECKPOINTS_TEXT_BYTES])
 {
     int size = snprintf(text_out, CHECKPOINTS_TEXT_BYTES, FORMAT);
+    const struct landmark *landmark = &checkpoints->landmark;
+    const bool has_landmark = landmark->offset > 0 && checkpoints->count > 0;
+    if (has_landmark)
+        size += snprintf(text_out + size, CHECKPOINTS_TEXT_BYTES - size,
+                         " %lld-" LANDMARK_CLUSTER ",%lld,0", (long long)landmark->timestamp_ms,
+                         (long long)landmark->offset);
+
+    /* The landmark counts towards the limit. The oldest checkpoint may be a former cluster's. */
+    const struct checkpoint *previous = NULL;
     for (size_t i = 0; i < checkpoints->count; i++) {
         const struct checkpoint *at = &checkpoints->at[i];
         char cluster[ID_TEXT_BYTES + 2] = "-";
+        if (i == 1 && has_landmark && checkpoints->count == CHECKPOINTS_KEPT)
+            continue;
         id128_format(at->position.cluster, cluster + 1);
-        if (i > 0 && id128_equal(at[-1].position.cluster, at->position.cluster))
+        if (previous != NULL && id128_equal(previous->position.cluster, at->position.cluster))
             cluster[0] = '\0';
+        previous = at;
         size += snprintf(text_out + size, CHECKPOINTS_TEXT_BYTES - size, " %lld%s,%lld,%lld",
                          (long long)at->position.index, cluster, (long long)at->offset,
                          (long long)at->time_s);
@@ -111,15 +124,19 @@ void checkpoints_parse(struct bytes text, struct checkpoints *checkpoints_out)
 {
     struct checkpoint next = {.offset = 0};
     bool is_valid = prefix_take(&text, FORMAT);
-    checkpoints_out->count = 0;
+    struct id128 landmark_cluster;
+    (void)id128_parse(BYTES_LITERAL(LANDMARK_CLUSTER), &landmark_cluster);
+    *checkpoints_out = (struct checkpoints){0};
     while (is_valid && text.size > 0) {
         is_valid = checkpoints_out->count < CHECKPOINTS_KEPT && prefix_take(&text, " ") &&
                    position_take(&text, &next.position) && prefix_take(&text, ",") &&
                    number_take(&text, &next.offset) && prefix_take(&text, ",") &&
                    number_take(&text, &next.time_s);
-        if (is_valid)
+        if (is_valid && id128_equal(next.position.cluster, landmark_cluster))
+            checkpoints_out->landmark = (struct landmark){next.position.index, next.offset};
+        else if (is_valid)
             checkpoints_out->at[checkpoints_out->count++] = next;
     }
     if (!is_valid)
-        checkpoints_out->count = 0;
+        *checkpoints_out = (struct checkpoints){0};
 }

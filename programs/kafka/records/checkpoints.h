@@ -3,7 +3,9 @@
  *
  *   pawl1 INDEX-CLUSTER,OFFSET,SECONDS INDEX,OFFSET,SECONDS ...
  *
- * The oldest checkpoint comes first. One without a cluster has that of its predecessor.
+ * The oldest checkpoint comes first. One without a cluster has that of its predecessor. A landmark
+ * precedes them, in the form of a checkpoint of a cluster that does not exist, because 0.8.0 would
+ * discard a text of any other form.
  */
 #ifndef PAWL_KAFKA_CHECKPOINTS_H
 #define PAWL_KAFKA_CHECKPOINTS_H
@@ -26,9 +28,16 @@ struct checkpoint {
     int64_t time_s; /* the record at `offset` was first sent after this time; since 1970 */
 };
 
+/* No record before `offset` has `timestamp_ms` or a later one. See programs/kafka/recreation.h. */
+struct landmark {
+    int64_t timestamp_ms;
+    int64_t offset; /* 0: there is no landmark */
+};
+
 struct checkpoints {
     struct checkpoint at[CHECKPOINTS_KEPT];
     size_t count;
+    struct landmark landmark;
 };
 
 /* Reads a cursor of the event feed. */

@@ -134,7 +134,9 @@ static enum pawl_error rules_apply(const struct in_topic *topic, struct decoded 
         const struct rule_formats *formats = &topic->formats[i];
         bool is_match;
         TRY(parts_decode(decoded, formats, formats->tested, diag));
-        TRY(rule_test(&run, &topic->rules[i], &is_match, diag));
+        const enum pawl_error error = rule_test(&run, &topic->rules[i], &is_match, diag);
+        request->is_undecided = run.is_doubtful;
+        TRY(error);
         if (!is_match)
             continue;
         TRY(parts_decode(decoded, formats, all, diag));

@@ -8,8 +8,8 @@
 #include "programs/kafka/records/window.h"
 
 /* Fills a zeroed request, which must not move afterwards. After PAWL_E_NOT_READY, which comes from
- * the mapping's `schemas`, call it again later. Any other error means that the record is unusable;
- * its `id` is set all the same. Free `storage` in every case. */
+ * the mapping's `schemas`, call it again later. Any other error means that the record is unusable,
+ * unless the request `is_undecided`; its `id` is set all the same. Free `storage` in every case. */
 MUST_USE enum pawl_error request_make(const struct mapping *mapping, const struct in_topic *topic,
                                       const struct message *message, struct arena *scratch,
                                       struct request *request, struct pawl_diag *diag);

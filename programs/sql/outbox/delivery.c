@@ -46,6 +46,8 @@ static uint64_t waiting_note(struct row *row)
 static void outcome_take(struct row *row, enum pawl_error error, struct reason reason,
                          const char *detail)
 {
+    const char *doubt = request_doubt(&row->request, error, reason);
+
     switch (request_outcome(&row->request, error, reason)) {
     case OUTCOME_ACKNOWLEDGED:
         row->state = ROW_DELIVERED;
@@ -54,7 +56,7 @@ static void outcome_take(struct row *row, enum pawl_error error, struct reason r
         row_fail(row, ROW_REJECTED, error, detail);
         break;
     case OUTCOME_RETRY:
-        row_fail(row, ROW_HELD, error, detail);
+        row_fail(row, ROW_HELD, error, doubt != NULL ? doubt : detail);
         break;
     case OUTCOME_WAIT:
         row_fail(row, waiting_note(row) < row->request.rule->wait_ms ? ROW_WAITING : ROW_REJECTED,

@@ -52,7 +52,8 @@ static void keep_alive(struct round *round)
     round->alive_at_ms = clock_monotonic_ms();
 }
 
-/* Rules can be slow, so this may shorten the window. */
+/* Rules can be slow, so this may shorten the window. It also ends at a row whose workflow is
+ * undecided, because any later row may belong to that workflow. */
 static void rows_prepare(struct round *round)
 {
     const uint64_t until_ms = clock_monotonic_ms() + SEND_MS;
@@ -60,7 +61,7 @@ static void rows_prepare(struct round *round)
     for (size_t i = 0; i < round->count; i++) {
         row_prepare(&round->rows[i], &round->outbox->rules, &scratch);
         keep_alive(round);
-        if (clock_monotonic_ms() >= until_ms)
+        if (clock_monotonic_ms() >= until_ms || round->rows[i].request.is_undecided)
             round->count = i + 1;
     }
     arena_done(&scratch);

@@ -100,6 +100,6 @@ void row_prepare(struct row *row, const struct topic_rules *rules, struct arena 
     struct pawl_diag diag = {0};
     const enum pawl_error error = request_make(row, rules, scratch, &diag);
     if (error != PAWL_OK)
-        row_fail(row, ROW_REJECTED, error, diag.text);
+        row_fail(row, row->request.is_undecided ? ROW_HELD : ROW_REJECTED, error, diag.text);
     arena_reset(scratch);
 }

@@ -45,7 +45,7 @@ struct topic_rules {
 MUST_USE enum pawl_error topic_rules_read(const struct document *document, struct bytes list,
                                           struct topic_rules *rules);
 
-/* Fills in the request, or rejects the row. Free `request.storage` in either case. */
+/* Fills in the request, or rejects or holds the row. Free `request.storage` in either case. */
 void row_prepare(struct row *row, const struct topic_rules *rules, struct arena *scratch);
 /* Sets the state, and "CODE: DETAIL" as the error. */
 void row_fail(struct row *row, enum row_state state, enum pawl_error error, const char *detail);

@@ -76,7 +76,7 @@ def measure(nodes: Cluster, kafka: Any, layout: Layout, options: argparse.Namesp
     document = {'dsl': '1.0.3', 'namespace': NAMESPACE, 'name': topic, 'version': '1.0.0'}
     definition = {'document': document, 'do': DEFINITIONS['blocked']}
     nodes.run(PAWL, 'def', 'deploy', '-', stdin=json.dumps(definition))
-    start = {'definition': topic, 'workflowId': '${ $record.key }'}
+    start = {'definition': topic, 'workflowId': '${ $record.key }', 'onReuse': 'allow'}
     rules = [{'topic': topic, 'order': layout.order, 'start': start}]
     mapping = nodes.directory / f'{topic}.json'
     mapping.write_text(

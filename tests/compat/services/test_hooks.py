@@ -83,6 +83,7 @@ def test_a_redelivery_is_recognised(test: Test, today: Programs, release: Releas
     assert len(runs) == len(SCHEMES)
     hooks.kill()
     upgrade(test, node, today)
+    test.write('hooks.yaml', EVERY_KEY + '      requestId: ${ $delivery.id }\n')  # the upgrade step
     hooks.start()
     assert deliver('old') == runs
     assert len(deliver('new') - runs) == len(SCHEMES)

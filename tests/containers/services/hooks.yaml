@@ -1,4 +1,4 @@
 in:
   - path: /payments
     verify: { scheme: token, secret: { env: WEBHOOK_SECRET } }
-    event: { type: paid, data: '${ . }' }
+    event: { type: paid, data: '${ . }', requestId: '${ $delivery.id }' }

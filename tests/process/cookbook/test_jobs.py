@@ -71,8 +71,10 @@ class Office:
                     'scopes': ['spreadsheets']})
         verify = {'scheme': 'token', 'secret': secret}
         office['webhooks']['in'] += [
-            {'path': '/tickets', 'verify': verify, 'start': {'definition': 'classify-ticket'}},
-            {'path': '/quote', 'verify': verify, 'start': {'definition': 'quote'}, 'await': '30s'}]
+            {'path': '/tickets', 'verify': verify,
+             'start': {'definition': 'classify-ticket', 'requestId': '${ .id }'}},
+            {'path': '/quote', 'verify': verify, 'await': '30s',
+             'start': {'definition': 'quote', 'requestId': '${ $delivery.id }'}}]
         return office
 
     def pawl(self, *words):

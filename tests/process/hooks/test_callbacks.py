@@ -19,6 +19,8 @@ in:
     start:
       definition: echo
       workflowId: status
+      onReuse: allow
+      requestId: ${ $delivery.id }
       input: [ '${ . }', '${ $delivery.headers["x-job"] }' ]
 '''
 ECHO = '''document: { dsl: '1.0.3', namespace: other, name: echo, version: '1.0.0' }

@@ -36,7 +36,7 @@ def rule(path, start=None, **verify):
     return {
         'path': path,
         'verify': {'scheme': 'token', 'secret': SECRET, **verify},
-        'start': {'definition': 'notice', **(start or {})},
+        'start': {'definition': 'notice', 'requestId': '${ $delivery.id }', **(start or {})},
     }
 
 

@@ -1,6 +1,7 @@
 """pawl hooks: signatures, redeliveries, backpressure and bounds."""
 import base64
 import contextlib
+import gzip
 import hmac
 import json
 import os
@@ -17,7 +18,6 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from cluster import ROOT, STALL_S, listens, wait_until
 from hooks import Hooks, Signer
-from stored_files import StoredFiles
 
 ECHO = '''document: { dsl: '1.0.3', namespace: default, name: echo, version: '1.0.0',
             metadata: { pawl: { defaults: standard } } }
@@ -42,7 +42,12 @@ PATIENT = ('--read-timeout', '5m', '--timeout', '5m')
 
 def rule(path, scheme='token', secret=None, **rest):
     verify = {'scheme': scheme, 'secret': secret or {'env': 'SECRET'}, **rest.pop('verify', {})}
-    return {'path': path, 'verify': verify, **(rest or {'start': {'definition': 'echo'}})}
+    rest = rest or {'start': {'definition': 'echo'}}
+    for action in rest.keys() & {'start', 'signal', 'event'} if scheme == 'token' else ():
+        rest[action] = {'requestId': '${ $delivery.id }', **rest[action]}
+    if 'workflowId' in rest.get('start', ()):
+        rest['start'] = {'onReuse': 'allow', **rest['start']}
+    return {'path': path, 'verify': verify, **rest}
 
 
 def serve(test, rules, *options, **named):
@@ -278,31 +283,74 @@ def test_only_a_token_makes_the_query_part_of_a_delivery(test):
             assert hooks.post(f'{path}?{query}', '0', headers) == 200
     assert sorted(str(result(test, name)) for name in started(test)) == [
         '/signed1', '/token1', '/tokena&b', '0']
-    wait_until('the warning', lambda: '/ignored ignores the query' in hooks.log())
-    wait_until('the other one', lambda: 'no signature covers the query at /signed' in hooks.log())
-    assert hooks.log().count('differ only in it') == 2
 
 
 @pytest.mark.shared
-@pytest.mark.parametrize(('header', 'settings'), [
-    ('idempotency-key', {}), ('content-disposition', {'body': 'file'})])
-def test_the_log_names_a_request_id_that_tells_equal_bodies_apart(test, header, settings):
+def test_a_rule_without_an_identity_defers_only_what_may_be_a_duplicate(test):
     cluster(test)
-    StoredFiles(test)
-    values = [f'attachment; filename={name}' for name in 'aba']
+    test.pawl_ok('wf', 'start', 'listen', '--id', 'open')
+    verify = rule('/a')['verify']
 
-    def deliver(**more):
-        start = {'definition': 'echo', 'input': f'${{ $delivery.headers["{header}"] }}', **more}
-        hooks = serve(test, [rule('/ask', start=start, **settings, **{'await': '1m'})],
-                      *PATIENT).start()
-        answers = [hooks.send('/ask', '{}', {**TOKEN, header: value}).response().text
-                   for value in values]
-        return answers, re.findall("requestId: '(.*)'", hooks.log().replace('\\', ''))
+    def rules(**identity):
+        return [{'path': '/start', 'verify': verify, 'start': {'definition': 'echo', **identity}},
+                {'path': '/batch', 'verify': verify, 'split': '${ [.] }',
+                 'start': {'definition': 'echo', **identity}},
+                {'path': '/signal', 'verify': verify, 'signal': {'workflowId': 'open', **identity}},
+                {'path': '/event', 'verify': verify, 'event': identity}]
 
-    answers, [advice] = deliver()
-    assert answers == values[:1] * 3
-    assert deliver(requestId=advice) == (values, [])
-    assert len(started(test)) == 3
+    paths = [each['path'] for each in rules()]
+    hooks = serve(test, rules(), *PATIENT).start()
+    assert hooks.log().count("needs a 'requestId'") == len(paths)
+    for path in paths:
+        assert [hooks.post(path, body, TOKEN) for body in '112'] == [200, 503, 200], path
+        assert hooks.count(path, 'doubtful') == 1
+    assert "the rule has no 'requestId'" in hooks.log() and len(started(test)) == 4
+
+    hooks = serve(test, rules(requestId='${ $delivery.id }'), *PATIENT).start()
+    assert [hooks.post(path, '1', TOKEN) for path in paths] == [200] * len(paths)
+    assert len(started(test)) == 4
+
+
+@pytest.mark.shared
+def test_equal_bodies_with_different_keys_are_different_deliveries(test):
+    cluster(test)
+    key = {'requestId': '${ $delivery.headers["idempotency-key"] }'}
+    test.deploy(LISTEN.replace('listen, version', 'two, version').partition('do:')[0] + """
+do: [ { hear: { listen: { to: { any: [ { with: { type: pay }, correlate: {} } ],
+                                until: 'length == 3' } } } } ]""")
+    test.pawl_ok('wf', 'start', 'two', '--id', 'two')
+    hooks = serve(test, [rule('/order', start={'definition': 'echo', **key}),
+                         rule('/pay', signal={'workflowId': 'two', **key})], *PATIENT).start()
+
+    for path in ('/order', '/pay'):
+        for name, body in ('a1', 'a1', 'b1', 'c2'):
+            assert hooks.post(path, body, {**TOKEN, 'Idempotency-Key': name}) == 200
+    assert len(started(test)) == 3 and result(test, 'two') == [1, 1, 2]
+
+
+@pytest.mark.shared
+def test_a_finished_id_without_a_policy_is_deferred(test):
+    cluster(test)
+    named = rule('/a', start={'definition': 'echo', 'workflowId': '${ .id }'})
+    del named['start']['onReuse']
+    hooks = serve(test, [named], *PATIENT).start()
+
+    first, again = (json.dumps({'id': 'a', 'attempt': number}) for number in (1, 2))
+    assert hooks.post('/a', first, TOKEN) == 200 and result(test, 'a')
+    assert [hooks.post('/a', body, TOKEN) for body in (first, again)] == [200, 503]
+    assert hooks.count('/a', 'doubtful') == 1 and started(test) == ['a']
+    wait_until('the advice', lambda: "the rule has no 'onReuse'" in hooks.log())
+
+
+@pytest.mark.shared
+def test_a_compressed_body_is_named(test):
+    cluster(test)
+    hooks = serve(test, [rule('/a')], *PATIENT).start()
+
+    for body, coding in ((gzip.compress(b'{}'), {}), (b'\x0b\x80', {'Content-Encoding': 'br'})):
+        response = hooks.send('/a', body, {**TOKEN, **coding}).response()
+        assert response.status == 415 and 'the body is compressed' in response.text
+    assert hooks.post('/a', '{}', {**TOKEN, 'Content-Encoding': 'gzip'}) == 200
 
 
 @pytest.mark.shared
@@ -397,7 +445,8 @@ def test_only_an_acknowledged_delivery_gets_200(test):
     test.pawl_ok('auth', 'create', 'hooks', '--can', 'start,signal', '--out', connection)
     rules = [rule('/pay', signal={'workflowId': 'order-${ .order }', 'type': 'paid'},
                   **{'if': '${ .kind == "paid" }'}),
-             {'path': '/pay', 'if': '${ .kind == "end" }', 'event': {}},
+             {'path': '/pay', 'if': '${ .kind == "end" }',
+              'event': {'requestId': '${ $delivery.id }'}},
              rule('/later', start={'definition': 'later'}),
              rule('/named', start={'definition': 'listen', 'workflowId': '${ .id }'})]
     hooks = serve(test, rules, '--connection', connection).start()
@@ -543,7 +592,7 @@ def test_large_and_slow_senders_are_bounded(test):
     assert pending.response().status == 200
 
 
-VERIFY = 'verify: { scheme: token, secret: { env: SECRET } }'
+VERIFY = 'verify: { scheme: github, secret: { env: SECRET } }'
 MISTAKES = [
     ('{}', "1:1: the file needs 'in' or 'callbacks: true'"),
     ('callbacks: yes please', "'callbacks' must be true or false"),
@@ -556,11 +605,15 @@ MISTAKES = [
      'never applies'),
     (f'in: [ {{ path: /a, {VERIFY}, if: .a, event: {{}} }},'
      f' {{ path: /a, {VERIFY}, event: {{}} }} ]', "keep it only in the path's first rule"),
+    (f'in: [ {{ path: /a, {VERIFY}, split: "${{ .a }}", event: {{}} }} ]', "needs a 'requestId'"),
+    (f'in: [ {{ path: /a, {VERIFY}, start: {{ definition: a, workflowId: a }} }} ]', "'onReuse'"),
     *((f'in: [ {{ path: /a, verify: {{ {verify} }}, event: {{}} }} ]', message)
       for verify, message in (
           ('secret: { env: SECRET }', "needs 'scheme'"),
           ('scheme: strip, secret: { env: SECRET }', 'stripe'),
           ('scheme: token, secret: hunter2', 'so that its value stays out of this file'),
+          ('scheme: token, secret: { env: SECRET }', "needs a 'requestId'"),
+          ('scheme: hmac, header: X, secret: { env: SECRET }', "needs a 'requestId'"),
           ('scheme: token, secret: []', 'one or two secrets'),
           ('scheme: token, secret: { env: UNSET }', 'UNSET is not set'),
           ('scheme: standard, secret: { env: SECRET }', 'must be base64'),

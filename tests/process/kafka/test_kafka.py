@@ -27,14 +27,15 @@ pytestmark = pytest.mark.kafka
 START = '''
 in:
   - topic: orders
-    start: { definition: plain, workflowId: '${ .id }' }
+    start: { definition: plain, workflowId: '${ .id }', onReuse: allow }
 '''
 ALL_ACTIONS = '''
 in:
   - topic: orders
     order: key
     if: ${ .kind == "new" }
-    start: { definition: hear, workflowId: 'order-${ .id }', input: { type: note, count: 40 } }
+    start: { definition: hear, workflowId: 'order-${ .id }', onReuse: allow,
+             input: { type: note, count: 40 } }
   - topic: orders
     if: .kind == "note"
     signal: { workflowId: '${ .order }', type: note, data: '${ .n }', wait: 0s }

@@ -13,7 +13,9 @@ from stub import Stub
 
 pytestmark = pytest.mark.kafka
 
-START = "in: [ { topic: orders, start: { definition: plain, workflowId: '${ . }' } } ]\n"
+START = """in:
+  - { topic: orders, start: { definition: plain, workflowId: '${ . }', onReuse: allow } }
+"""
 OAUTH = 'oauth: { tokenFile: token, extensions: { logicalCluster: lkc-1 } }\n'
 SCRAM = {'security.protocol': 'SASL_PLAINTEXT', 'sasl.mechanism': 'SCRAM-SHA-512',
          'sasl.username': 'shop', 'sasl.password': 's3cret'}

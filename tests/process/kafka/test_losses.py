@@ -1,6 +1,7 @@
 """pawl kafka where records could be lost or stay unread: early signals, a full mailbox, a restore,
 the topic's retention and a batch that cannot be decoded (P21)."""
 import re
+import signal
 import time
 
 import pytest
@@ -12,7 +13,7 @@ from gateway import use_gateway
 
 pytestmark = pytest.mark.kafka
 
-START = "{ topic: %s, start: { definition: plain, workflowId: '${ .id }' } }"
+START = "{ topic: %s, start: { definition: plain, workflowId: '${ .id }', onReuse: allow } }"
 HEAR = '''
 do:
   - gate: { listen: { to: { one: { with: { type: open }, correlate: {} } } } }
@@ -23,7 +24,7 @@ SIGNALS = '''
 in:
   - topic: orders
     if: $event != null
-    start: { definition: '${ .name }', workflowId: '${ .id }',
+    start: { definition: '${ .name }', workflowId: '${ .id }', onReuse: allow,
              requestId: '${ $event.source } ${ $event.id }' }
   - topic: orders
     if: .to == "nobody"
@@ -31,7 +32,7 @@ in:
   - topic: orders
     signal: { workflowId: '${ .to }', type: note, data: '${ .n }', wait: 1h }
   - topic: copies
-    start: { definition: plain, workflowId: copied, requestId: '${ . }' }
+    start: { definition: plain, workflowId: copied, onReuse: allow, requestId: '${ . }' }
 '''
 
 
@@ -267,3 +268,65 @@ def test_a_corrupt_batch_an_unknown_codec_and_a_missing_offset_stop_a_partition(
     assert bridge.stop() == 0 and started(test) == ['a', 'intact']
     assert {topic: kafka.committed('shop', topic)[0] for topic in batches} == {
         **offsets, 'intact': 2}
+
+
+@pytest.mark.shared
+def test_a_partition_waits_until_its_rule_can_decide(test):
+    test.use_node()
+    kafka = kafka_start(test, False, {'orders': 1, 'gifts': 1, 'shop.dead-letters': 1})
+    deploy(test, 'plain', PLAIN)
+    rules = """in:
+  - { topic: orders, start: { definition: plain, workflowId: '${ .id }' %s } }
+  - { topic: gifts, if: '${ (.total %s) > 1000 }', start: { definition: plain } }"""
+    bridge = Bridge(test, kafka, rules % ('', ''))
+    shop(test, 'wf', 'start', 'plain', '--id', 'b', '--wait')
+    kafka.produce('orders', orders('a', 'b', 'c'))
+    kafka.produce('gifts', [{'value': {'total': total}} for total in ('5.00', 2000)])
+
+    bridge.start().wait_metric('partition_paused', 2)
+    for advice in ("the rule has no 'onReuse'", 'tonumber'):
+        wait_until(advice, lambda advice=advice: advice in bridge.log())
+    assert bridge.stop() == 0 and started(test) == ['b', 'a']
+
+    bridge.rules = rules % (', onReuse: allow', '| tonumber')
+    bridge.start()
+    wait_committed(kafka, 'orders', [3])
+    wait_committed(kafka, 'gifts', [2])
+    assert len(started(test)) == 5 and started(test).count('b') == 2
+    assert kafka.consume('shop.dead-letters') == []
+
+
+@pytest.mark.integration
+@pytest.mark.timeout(1200)
+def test_a_recreated_topic_is_read_from_its_start_although_it_has_grown(test):
+    test.use_node()
+    kafka = kafka_start(test, True, {'orders': 1, 'shop.dead-letters': 1})
+    deploy(test, 'plain', PLAIN)
+    bridge = Bridge(test, kafka, f'in: [ {START % "orders"} ]', **{'session.timeout.ms': 300_000})
+
+    def recreate(*ids):
+        kafka.delete('orders')
+        kafka.create('orders')
+        kafka.produce('orders', orders(*ids))
+
+    def has_landmark():
+        return '-ffffffff-' in kafka.committed_metadata('shop', 'orders')
+
+    kafka.produce('orders', orders('a', 'b'))
+    bridge.start()
+    wait_until('the landmark', has_landmark, every_s=0.3)
+    bridge.process.send_signal(signal.SIGSTOP)
+    recreate('c', 'd', 'e')
+    bridge.process.send_signal(signal.SIGCONT)
+    wait_until('all records', lambda: sorted(started(test)) == [*'abcde'], 400, 0.5)
+
+    # A bridge that loses its partition at that time commits its old position to the new topic.
+    wait_committed(kafka, 'orders', [3])
+    wait_until('the next landmark', has_landmark, every_s=0.3)
+    metadata = kafka.committed_metadata('shop', 'orders')
+    assert bridge.stop() == 0
+    recreate(*'fghi')
+    kafka.commit('shop', 'orders', 3, metadata)
+    bridge.start()
+    wait_committed(kafka, 'orders', [4])
+    assert started(test)[5:] == [*'fghi'] and bridge.metric('offset_resets_total') == 1

@@ -29,7 +29,8 @@ input: { schema: { document: { type: string } } }
 ''' + PLAIN
 RULES = '''
 in:
-  - { topic: orders, if: .start, start: { definition: '${ .start }', workflowId: '${ .id }' } }
+  - { topic: orders, if: .start,
+      start: { definition: '${ .start }', workflowId: '${ .id }', onReuse: allow } }
   - { topic: orders, if: .signal, signal: { workflowId: '${ .signal }' } }
   - { topic: orders, if: .event, event: {} }
 deadLetterTopic: rejected

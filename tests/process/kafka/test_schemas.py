@@ -138,7 +138,7 @@ schemaRegistry:
   user: shop
   password: {{ file: password }}
 in:
-  - {{ topic: orders, start: {{ definition: hear, workflowId: '${{ . }}' }} }}
+  - {{ topic: orders, start: {{ definition: hear, workflowId: '${{ . }}', onReuse: allow }} }}
   - {{ topic: payments, signal: {{ workflowId: '${{ . }}', type: paid, wait: 1s }} }}''')
     bridge.start(REGISTRY=f'https://{test.unused_address()}')
     bridge.wait_not_ready('cannot fetch schema 1 from the registry https://127.0.0.1')

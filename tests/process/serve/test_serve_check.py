@@ -8,6 +8,7 @@ import jsonschema
 import yaml
 
 from cluster import ROOT
+from machines import Site, webhook
 from mail_server import make_certificate
 
 SCHEMA = json.loads(Path(ROOT, 'packaging/pawl.schema.json').read_text())
@@ -67,3 +68,18 @@ def keys_of(schema: Any) -> set[str]:
 def test_the_reference_has_every_key() -> None:
     code = ' '.join(re.findall(r'`([^`\n]+)`', REFERENCE.read_text()))
     assert keys_of(SCHEMA) - set(re.findall(r'\w+', code)) == set()
+
+
+def test_a_rule_without_an_identity_fails_the_check_but_not_a_start(test: Any) -> None:
+    rule = webhook('/a', 'order', {'file': 'token'})
+    del rule['start']['requestId']
+    test.write('token', 'first-0123456789abcdef')
+    shop = {'connect': False, 'webhooks': {'in': [rule]}}
+    [machine] = Site(test, namespaces={'shop': shop}).start()
+    machine.deploy('shop', 'order', {'set': {'done': True}})
+
+    for status in (200, 503):
+        machine.expect(status, 'webhooks', '/a', {'id': 'a'}, 'first-0123456789abcdef')
+    for option in ('--check', '--reload'):
+        outcome = test.pawl(*machine.words(), option)
+        assert outcome.code != 0 and "needs a 'requestId'" in outcome.err, outcome

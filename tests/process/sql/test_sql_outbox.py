@@ -14,17 +14,18 @@ from cluster import ROOT, wait_until
 from databases import DIALECTS, SqlService, server_start, sql_task
 
 INSERT = 'insert into pawl_outbox (topic, payload) values (%s, %s)'
+BY_ID = {'workflowId': '${ .id }', 'onReuse': 'allow'}
 RULES = [
-    {'topic': 'once', 'if': '${ .id }', 'start': {'definition': 'once', 'workflowId': '${ .id }'}},
+    {'topic': 'once', 'if': '${ .id }', 'start': {'definition': 'once', **BY_ID}},
     {'topic': 'once',
      'start': {'definition': 'once', 'input': {'row': '${ $row }', 'at': '${ now }'}}},
-    {'topic': 'open', 'start': {'definition': 'collect', 'workflowId': '${ .id }'}},
+    {'topic': 'open', 'start': {'definition': 'collect', **BY_ID}},
     {'topic': 'item', 'signal': {'workflowId': '${ .id }', 'wait': '1h'}},
     {'topic': 'hasty', 'signal': {'workflowId': '${ .id }', 'wait': '200ms'}},
     {'topic': 'named', 'event': {'id': '${ .id }'}},
     {'topic': 'news', 'event': {}},
     {'topic': 'each', 'start': {'definition': 'once', 'input': '${ .[] }'}},
-    {'topic': 'later', 'start': {'definition': 'later', 'workflowId': '${ .id }'}},
+    {'topic': 'later', 'start': {'definition': 'later', **BY_ID}},
     {'topic': 'keyed', 'start': {'definition': 'once', 'requestId': '${ .key }'}}]
 ONCE = 'do: [ copy: { set: { got: "${ . }" } } ]'
 COLLECT = """do:
@@ -38,11 +39,11 @@ DEFINITIONS = {'once': ONCE, 'collect': COLLECT,
 
 
 class Shop(SqlService):
-    def __init__(self, test, dialect):
+    def __init__(self, test, dialect, rules=RULES):
         self.server = server_start(test, dialect)
         self.node, = test.cluster(1).form().nodes
         super().__init__(test, {
-            'shop': {'url': self.server.url(), 'connections': 1, 'outbox': RULES}})
+            'shop': {'url': self.server.url(), 'connections': 1, 'outbox': rules}})
         for name, text in DEFINITIONS.items():
             self.define(name, text)
         self.start()
@@ -380,3 +381,19 @@ def case_an_invalid_rule_is_rejected_with_its_position(test):
             {'sql': {'shop': {'url': 'postgresql://127.0.0.1/shop', 'outbox': outbox}}}))
         outcome = test.pawl('sql', 'serve', '--resources', path)
         assert outcome.code == 2 and 'r.yaml:1:' in outcome.err and why in outcome.err, outcome
+
+
+def test_rows_wait_until_their_rule_can_decide(test):
+    shop = Shop(test, 'postgresql', [
+        {'topic': 'order', 'start': {'definition': 'once', 'workflowId': '${ .id }'}},
+        {'topic': 'gift', 'if': '${ .total > 1000 }', 'start': {'definition': 'once'}}])
+    shop.server.create_schema()
+    test.pawl_ok('wf', 'start', 'once', '--id', 'old', '--wait')
+    shop.insert(('order', {'id': 'old'}), ('order', {'id': 'new'}), ('gift', {'total': '5.00'}),
+                ('order', {'id': 'later'}))
+
+    shop.settle('order', 'gift', 'order')
+    shop.wait_retries()
+    assert shop.runs('once') == 2 and not shop.errors()
+    assert "the rule has no 'onReuse'" in shop.program.log()
+    assert shop.pending() == ['order', 'gift', 'order']

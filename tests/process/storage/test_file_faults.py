@@ -80,7 +80,8 @@ def test_a_delivery_to_a_killed_listener_starts_one_run_with_its_file(test: Any)
     deploy(test, 'keep', keep={'set': '${ . }'})
     token = 't' * 24
     rule = {'path': '/in', 'verify': {'scheme': 'token', 'secret': {'env': 'TOKEN'}},
-            'body': 'file', 'maxBodySize': '4MiB', 'start': {'definition': 'keep'}}
+            'body': 'file', 'maxBodySize': '4MiB',
+            'start': {'definition': 'keep', 'requestId': '${ $delivery.id }'}}
     hooks = Hooks(test, test.write('hooks.yaml', json.dumps({'in': [rule]})),
                   environment={'TOKEN': token}).start()
     delivery = ('/in', CONTENT, {'Authorization': f'Bearer {token}'})

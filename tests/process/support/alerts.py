@@ -19,7 +19,8 @@ from traces import get
 PROMTOOL = Path(ROOT, 'build/tools/promtool')
 RULES = Path(ROOT, 'packaging/prometheus/alerts.yaml')
 WEBHOOKS = {'in': [{'path': '/paid', 'verify': {'scheme': 'token', 'secret': {'env': 'SECRET'}},
-                    'maxBodySize': '1KiB', 'event': {'type': '${ .type }'}}]}
+                    'maxBodySize': '1KiB',
+                    'event': {'type': '${ .type }', 'requestId': '${ $delivery.id }'}}]}
 Scrape = dict[str, float]
 
 

@@ -147,6 +147,17 @@ class Kafka:
             _call('topic_partition_list_destroy', wanted)
         return [offset if offset >= 0 else None for offset in offsets]
 
+    def committed_metadata(self, group, topic):
+        """Returns the text that is stored with the offset of partition 0."""
+        with self.client(CONSUMER, **{'group.id': group}) as client:
+            wanted = _call('topic_partition_list_new', 1)
+            position = _call('topic_partition_list_add', wanted, topic, 0,
+                             returns=ctypes.POINTER(_Position)).contents
+            _call('committed', client, wanted, TIMEOUT_MS)
+            text = ctypes.string_at(position.metadata, position.metadata_size).decode()
+            _call('topic_partition_list_destroy', wanted)
+        return text
+
 
 class MockKafka(Kafka):
     """Runs in this process. It keeps only the newest 5 MB of a partition."""

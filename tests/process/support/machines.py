@@ -4,7 +4,7 @@ import json
 import os
 import re
 import signal
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -18,11 +18,12 @@ PORTS = ('client', 'peer', 'monitor', 'http', 'webhooks')
 
 def webhook(path: str, definition: str, secret: dict[str, str]) -> dict[str, Any]:
     return {'path': path, 'verify': {'scheme': 'token', 'secret': secret},
-            'start': {'definition': definition, 'workflowId': '${ .id }'}}
+            'start': {'definition': definition, 'workflowId': '${ .id }', 'onReuse': 'allow',
+                      'requestId': '${ .id }'}}
 
 
-def check_manual_examples(test: Any, tree: Path) -> None:
-    """Checks every pawl.yaml in the manual of a source tree."""
+def check_manual_examples(test: Any, tree: Path, upgrade: Callable[[str], str] = str) -> None:
+    """Checks every pawl.yaml in the manual of a source tree, after the changelog's steps."""
     examples = [text for page in sorted((tree / 'docs').rglob('*.md')) for text in
                 re.findall(r'^```yaml\n# pawl\.yaml\n(.*?)^```', page.read_text(), re.S | re.M)]
     assert len(examples) >= 11
@@ -34,7 +35,7 @@ def check_manual_examples(test: Any, tree: Path) -> None:
             is_url = name.endswith('_URL')
             test.environment[name] = f'postgresql://{address}/shop' if is_url else 'abcd' * 8
         local = re.sub(r'localhost:\d+|collector:\d+|\w+\.example\.com(:\d+|(?=/))', address, text)
-        test.pawl_ok('serve', test.write('pawl.yaml', local), '--check')
+        test.pawl_ok('serve', test.write('pawl.yaml', upgrade(local)), '--check')
 
 
 class Site:

@@ -74,12 +74,13 @@ DEFINITIONS = {
         """),
     'cart': (SAFE, '[function: {call: pawl.code}]'),
 }
-START = {'definition': 'sourced', 'workflowId': '${ .id }-${ .part // 1 | tonumber }'}
+START = {'definition': 'sourced', 'workflowId': '${ .id }-${ .part // 1 | tonumber }',
+         'onReuse': 'allow'}
 # The rule fails on the first one, and the cluster rejects the second one.
 UNUSABLE = [{'id': 'a', 'part': 'zqrejected'}, {'id': 'b', 'size': 'zqrejected'}]
 WEBHOOKS = {'namespace': 'shop',
             'in': [{'path': '/in', 'verify': {'scheme': 'token', 'secret': {'env': 'HOOK_SECRET'}},
-                    'start': START}]}
+                    'start': {**START, 'requestId': '${ $delivery.id }'}}]}
 
 
 def markers_in(text: Any) -> set[str]:

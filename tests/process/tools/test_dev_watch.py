@@ -195,7 +195,8 @@ def test_the_reason_of_a_rejected_webhook_is_printed(test):
     test.environment.update(TMPDIR=test.directory, TOKEN='first-0123456789abcdef')
     [port] = free_ports(1)
     rule = {'path': '/in', 'verify': {'scheme': 'token', 'secret': {'env': 'TOKEN'}},
-            'start': {'definition': 'sample', 'input': '${ error(.card) }'}}
+            'start': {'definition': 'sample', 'input': '${ error(.card) }',
+                      'requestId': '${ $delivery.id }'}}
     dev, _ = start_project(test, test.write('pawl.yaml', json.dumps({
         'ports': {'webhooks': port}, 'namespaces': {'default': {'webhooks': {'in': [rule]}}}})))
     assert f'Webhooks:  http://127.0.0.1:{port}\n' in dev.log()

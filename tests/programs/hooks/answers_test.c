@@ -15,6 +15,7 @@
 
 #define RULE(path, action) "in: [ { path: " path ", " VERIFY ", " action " } ]"
 #define START(more)        RULE("/a", "start: { definition: d, " more " }")
+#define BY_BODY            "requestId: '${ $delivery.id }'"
 
 static const char *namespace_name = "shop";
 static enum pawl_error cluster_error;
@@ -162,6 +163,7 @@ static void test_the_id_depends_on_the_namespace_the_path_and_the_body(void **st
     char expected[REQUEST_UUID_BYTES];
     uuid_derive(parts, 3, expected);
     assert_string_equal(call_of(START(""), "{\"id\": \"x\"}").request_id, expected);
+    assert_string_equal(call_of(START(BY_BODY), "{\"id\": \"x\"}").request_id, expected);
 
     const char *own = call_of(START("requestId: '${ 1 }'"), "1").request_id;
     assert_string_equal(call_of(START("requestId: '${ 1 }'"), "2").request_id, own);
@@ -200,10 +202,8 @@ static void test_the_defaults_of_a_rule(void **state)
 {
     (void)state;
     const struct call event = call_of(RULE("/a/b", "event: {}"), "7");
-    const char *const members[][2] = {{"id", formatted("\"%s\"", event.id)},
-                                      {"type", "\"a/b\""},
-                                      {"source", "\"/hooks/a/b\""},
-                                      {"data", "7"}};
+    const char *const members[][2] = {
+        {"type", "\"a/b\""}, {"source", "\"/hooks/a/b\""}, {"data", "7"}};
     FOR_EACH (at, members)
         assert_string_equal(json_of(member_of(document_of(event.json)->root, (*at)[0])), (*at)[1]);
     assert_string_equal(call_of(START("input: [ '${ . }' ]"), "").json, "[null]");
@@ -242,8 +242,10 @@ static void test_each_answer_to_a_delivery_has_its_status(void **state)
         assert_int_equal(reply.status, at->status);
         assert_int_equal(reply.verdict, at->verdict);
         assert_int_equal(deliver(RULE("/a", "event: {}"), "1", at->error).status, at->status);
-        assert_int_equal(deliver(START(""), "1", at->error).status,
+        assert_int_equal(deliver(START(BY_BODY), "1", at->error).status,
                          at->status == 409 ? 200 : at->status);
+        assert_int_equal(deliver(START(""), "1", at->error).status,
+                         at->status == 409 ? 503 : at->status);
     }
     assert_int_equal(deliver(START("workflowId: '${ . }'"), "[]", PAWL_OK).status, 422);
     assert_int_equal(deliver(START(""), repeated("[", 100), PAWL_OK).status, 413);
@@ -529,7 +531,7 @@ static void test_a_batch_gets_200_only_if_every_item_is_acknowledged(void **stat
     static const char late[] = "[\"missing\", 7]";
     assert_int_equal(deliver(SPLIT(".", "signal: { workflowId: w }"), late, PAWL_OK).status, 503);
     assert_non_null(strstr(sent.json, "\"data\":7"));
-    assert_non_null(strstr(sent.json, sent.id)); /* the event's ID is the item's */
+    assert_string_equal(sent.request_id, sent.id); /* which is also the event's ID */
     (void)call_of(SPLIT(".", "signal: { workflowId: w }, acknowledge: missing"), late);
     error_of_input = NULL;
 

@@ -76,6 +76,17 @@ static uint64_t reassign_sum(uint64_t sum, const struct msg_task_act *task)
     return sum_of(sum + task->users.count, task->groups.elements, task->groups.count);
 }
 
+static uint64_t nonce_sum(uint64_t sum, const struct command *command)
+{
+    const uint64_t nonce = command->kind == CMD_START     ? command->start.nonce
+                           : command->kind == CMD_PUBLISH ? command->publish.nonce
+                                                          : 0;
+    uint8_t encoded[sizeof nonce];
+
+    be64_put(encoded, nonce);
+    return nonce != 0 ? wf_sum(sum, bytes_of(encoded, sizeof encoded)) : sum;
+}
+
 /* What is asked for, as a number: an id that is used for something else is a mistake, which would
  * be answered as if it had been done. 0: of other commands their kind is enough. */
 static uint32_t content_of(const struct command *command, bool is_by_meaning)
@@ -121,7 +132,7 @@ static uint32_t content_of(const struct command *command, bool is_by_meaning)
         sum = wf_sum(sum, BYTES_LITERAL("new key"));
     if (command->kind == CMD_TASK && command->task.act == TASK_REASSIGN)
         sum = reassign_sum(sum, &command->task);
-    return (uint32_t)sum | 1;
+    return (uint32_t)nonce_sum(sum, command) | 1;
 }
 
 static enum pawl_error row_get(struct decide *decide, struct id128 id, struct request_row *row_out)

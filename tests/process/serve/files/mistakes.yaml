@@ -41,7 +41,8 @@ namespaces:
     webhooks:
       callbacks: true                                     # public address
       in:
-        - { path: /a, verify: { scheme: token, secret: { env: TOKEN } }, start: { definition: a } }
+        - { path: /a, verify: { scheme: github, secret: { env: TOKEN } }, start: { definition: a } }
+        - { path: /d, verify: { scheme: token, secret: { env: TOKEN } }, event: {} } # requestId
         - { path: /b, if: '${ .b }', start: { definition: b } }     # verify
         - { path: /b, start: { definition: c } }
         - { path: c }                                     # invalid path
@@ -50,6 +51,7 @@ namespaces:
       kafka: { bootstrap.servers: '127.0.0.1:1' }
       in:
         - { topic: a, start: { definition: a, input: '${ . + }' } } # expression
+        - { topic: c, start: { definition: a, workflowId: a } } # onReuse
         - { topic: b, strat: {} }                         # strat
   hr:
     connect:
