@@ -107,8 +107,10 @@ static enum pawl_error call_run(struct service *service, struct call *call, stru
     }
     const char *url;
     TRY(callback_url_make(call, &url));
-    const enum pawl_error error = secrets_fill(call->connector->secrets, url, bytes_of(input, size),
-                                               &call->arena, &call->arguments, &call->masks, &diag);
+    const enum pawl_error error =
+        secrets_fill(call->connector->secrets, url, bytes_of(input, size), &call->arena,
+                     &call->arguments, &call->masks, &call->carried, &diag);
+    call->secret_count = call->masks.count;
     if (error == PAWL_E_FORBIDDEN)
         return call_refuse(call, "authorization", "%s", diag.text);
     if (error == PAWL_E_NOT_READY)

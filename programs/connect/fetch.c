@@ -21,7 +21,7 @@ static enum pawl_error fetch(struct call *call, struct bytes input, struct answe
     struct request request;
     struct bytes authentication;
     const enum pawl_error error = secrets_fill(call->connector->secrets, NULL, input, &call->arena,
-                                               &call->arguments, &call->masks, &diag);
+                                               &call->arguments, &call->masks, NULL, &diag);
     if (error == PAWL_E_FORBIDDEN || error == PAWL_E_INVALID)
         return call_refuse(call, "authorization", "%s", diag.text);
     TRY(error);

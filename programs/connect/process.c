@@ -334,7 +334,8 @@ static enum pawl_error container_make(struct process *process)
 
 /* ---- running it ---- */
 
-/* One that is only begun is left to itself by a shell, which ends at once. */
+/* One that is only begun is left to itself by a shell, which ends at once. A subshell removes the
+ * program's own directory, which is $0, afterwards. */
 static enum pawl_error leave_to_itself(struct process *process)
 {
     char **const words = process->words;
@@ -342,9 +343,12 @@ static enum pawl_error leave_to_itself(struct process *process)
     process->container = NULL;
     process->words = NULL;
     process->word_count = process->word_capacity = 0;
+    const char *own = process->workspace.own;
+    const char *command = own[0] != '\0'
+                              ? "exec 4<&0; { \"$@\"; rm -rf \"$0\"; } <&4 4<&- >/dev/null 2>&1 &"
+                              : "exec 4<&0; \"$@\" <&4 4<&- >/dev/null 2>&1 &";
     TRY(words_add(process,
-                  (const char *const[]){"sh", "-c", "exec 4<&0; \"$@\" <&4 4<&- >/dev/null 2>&1 &",
-                                        "sh", NULL}));
+                  (const char *const[]){"sh", "-c", command, own[0] != '\0' ? own : "sh", NULL}));
     for (size_t i = 0; i < count; i++)
         TRY(word_add(process, bytes_string(words[i])));
     return PAWL_OK;
@@ -547,6 +551,7 @@ enum pawl_error process_run(struct call *call, struct buffer *output)
         return call_fail(call, "runtime", "%s", diag.text);
 
     const enum pawl_error error = prepared_run(&process, is_awaited, output);
-    workspace_close(&process.workspace);
+    if (is_awaited || error != PAWL_OK)
+        workspace_close(&process.workspace);
     return error;
 }

@@ -57,31 +57,6 @@ static void body_parse(const struct call *call, struct buffer *out)
     buffer_done(&text);
 }
 
-/* Masks the keys, the strings, and the numbers, because a secret can be a PIN. */
-static void value_mask(const struct masks *masks, struct bytes value, struct buffer *out)
-{
-    struct buffer text = {0}, masked = {0};
-    struct value_cursor rest = value_cursor_of(value);
-    struct value_head head;
-
-    for (const uint8_t *at = rest.at; value_next(&rest, &head) == PAWL_OK; at = rest.at) {
-        const struct bytes encoded = bytes_of(at, (size_t)(rest.at - at));
-        buffer_reset(&text);
-        buffer_reset(&masked);
-        if (head.kind == VALUE_STRING || head.kind == VALUE_INTEGER || head.kind == VALUE_UNSIGNED)
-            value_text_append(encoded, &text);
-        masks_write(masks, buffer_bytes(&text), &masked);
-
-        out->is_failed |= text.is_failed || masked.is_failed;
-        if (bytes_equal(buffer_bytes(&text), buffer_bytes(&masked)))
-            buffer_append(out, encoded.data, encoded.size);
-        else
-            pack_string(out, buffer_bytes(&masked));
-    }
-    buffer_done(&text);
-    buffer_done(&masked);
-}
-
 /* Returns the reference, or an empty view. The step's own failure matters more than this one. */
 static struct bytes body_store(struct call *call, struct bytes body)
 {
@@ -197,7 +172,7 @@ void response_data_attach(struct call *call)
         pack_value(&parsed, response->message);
     else
         body_parse(call, &parsed);
-    value_mask(&call->masks, buffer_bytes(&parsed), &masked);
+    (void)masks_write_value(&call->masks, buffer_bytes(&parsed), &masked);
 
     const struct bytes body = buffer_bytes(&masked);
     call->problem.is_data_omitted = parsed.is_failed || masked.is_failed ||

@@ -12,6 +12,7 @@
 #include "runtime/log.h"
 
 #define ATTEMPTS ".pawl-attempts"
+#define LASTING  ".pawl-background" /* which a new connector must not clean */
 
 /* A node rejects new workflows below NODE_RESERVE_BYTES. Scripts leave a fiftieth of the disk, but
  * at least KEPT_BYTES_MIN and at most KEPT_BYTES_MAX. */
@@ -78,14 +79,14 @@ void workspaces_clean(void)
         tree_remove(path);
 }
 
-static bool own_create(struct workspace *workspace)
+static bool own_create(struct workspace *workspace, const char *parent)
 {
     char *own = workspace->own;
-    snprintf(own, PATH_MAX, "%s/" ATTEMPTS, workspace->shared);
+    snprintf(own, PATH_MAX, "%s/%s", workspace->shared, parent);
     if (mkdir(own, S_IRWXU) != 0 && errno != EEXIST)
         return false;
 
-    snprintf(own, PATH_MAX, "%s/" ATTEMPTS "/XXXXXX", workspace->shared);
+    snprintf(own, PATH_MAX, "%s/%s/XXXXXX", workspace->shared, parent);
     return mkdtemp(own) != NULL;
 }
 
@@ -117,9 +118,8 @@ enum pawl_error workspace_open(struct workspace *workspace, enum workspace_use u
     if (kind == NULL || workspace->shared == NULL)
         return use == WORKSPACE_SEPARATE ? temporary_open(workspace, diag) : PAWL_OK;
 
-    const bool has_own =
-        use == WORKSPACE_SEPARATE || (use == WORKSPACE_USUAL && strcmp(kind, "attempt") == 0);
-    if (has_own && !own_create(workspace))
+    const bool has_own = use == WORKSPACE_SEPARATE || strcmp(kind, "attempt") == 0;
+    if (has_own && !own_create(workspace, use == WORKSPACE_LASTING ? LASTING : ATTEMPTS))
         return diag_fail(diag, PAWL_E_IO, "cannot create a directory in %s: %s", workspace->shared,
                          strerror(errno));
 

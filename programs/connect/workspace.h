@@ -11,7 +11,7 @@
 
 enum workspace_use {
     WORKSPACE_USUAL,    /* as the settings say */
-    WORKSPACE_LASTING,  /* the program outlives its step, so it gets the shared directory */
+    WORKSPACE_LASTING,  /* likewise, but the program outlives its step, and maybe the connector */
     WORKSPACE_SEPARATE, /* the step has files, so it gets its own, also outside pawl serve */
 };
 

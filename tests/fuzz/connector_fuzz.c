@@ -44,7 +44,7 @@ static void arguments_try(struct bytes arguments)
     struct masks masks = {0};
     struct bytes filled;
     struct pawl_diag diag = {.text = ""};
-    if (secrets_fill(NULL, NULL, arguments, &arena, &filled, &masks, &diag) == PAWL_OK)
+    if (secrets_fill(NULL, NULL, arguments, &arena, &filled, &masks, NULL, &diag) == PAWL_OK)
         assert(value_check(filled, NULL, &diag) == PAWL_OK);
     else
         assert(diag.text[0] != '\0');

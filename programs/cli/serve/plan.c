@@ -632,7 +632,7 @@ static void scripts_add(struct plan *plan, const char *space, struct bytes setti
     ADD(environment, "HOME=%s", state_grant(plan, spec, FORMAT("scripts-%s", space)));
     ADD(environment, "TMPDIR=%s", spec->state);
     ADD(environment, SCRIPT_DIRECTORY_VARIABLE "=%s",
-        strcmp(TEXT(member_of(scripts, "directory")), "attempt") == 0 ? "attempt" : "shared");
+        strcmp(TEXT(member_of(scripts, "directory")), "shared") == 0 ? "shared" : "attempt");
     spec->sandbox.runs_scripts = true;
     type_serve(plan, spec, space, "shell");
     type_serve(plan, spec, space, "script");

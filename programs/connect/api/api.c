@@ -417,6 +417,27 @@ static bool is_slack(const struct reader *reader)
            strcasecmp(url.ascii_host, "slack.com") == 0;
 }
 
+/* The condition sees an object, or each object of a list, which is then a batch. Any of its outputs
+ * can make it hold, as in `.items[].error`. It may end in a comment. */
+static enum pawl_error error_condition_compile(const struct reader *reader, struct bytes condition)
+{
+    static const char before[] =
+        "select(.status < 400) | .body | if type == \"array\" then .[] else . end | "
+        "if type == \"object\" and ([first((";
+    static const char after[] =
+        "\n) | select(.))] | length > 0) then { success: false } else null end";
+    struct buffer program = {0};
+    buffer_append(&program, before, strlen(before));
+    buffer_append(&program, condition.data, condition.size);
+    buffer_append(&program, after, strlen(after));
+
+    reader->api->has_error_if = true;
+    reader->api->classify =
+        program.is_failed ? NULL : arena_string(reader->document->arena, buffer_bytes(&program));
+    buffer_done(&program);
+    return reader->api->classify != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
 static enum pawl_error error_condition_read(const struct reader *reader, struct bytes node)
 {
     static const struct expression_names no_names = {0};
@@ -432,9 +453,12 @@ static enum pawl_error error_condition_read(const struct reader *reader, struct 
     else if (!value_string(node, &text) || text.size == 0)
         return document_fail(reader->document, node, "'errorIf' must be a condition, or false");
 
+    const struct expression *condition;
     const enum pawl_error error =
-        expression_compile(text, &no_names, reader->document->arena, &reader->api->error_if, &diag);
-    if (error == PAWL_OK || error == PAWL_E_NO_MEMORY)
+        expression_compile(text, &no_names, reader->document->arena, &condition, &diag);
+    if (error == PAWL_OK)
+        return error_condition_compile(reader, text);
+    if (error == PAWL_E_NO_MEMORY)
         return error;
     return document_fail(reader->document, node,
                          "'errorIf' must be a condition without ${ }, such as .ok == false: %s",

@@ -6,8 +6,6 @@
 #include "programs/common/resources/secret_source.h"
 #include "programs/connect/call/login.h"
 
-struct expression;
-
 enum api_login {
     API_LOGIN_NONE, /* or one in `headers` or `query` */
     API_LOGIN_KEY,
@@ -33,10 +31,10 @@ struct api {
     enum api_login login_kind;
     struct api_secret *secrets;
     size_t secret_count, secret_capacity;
-    struct bytes description;          /* the OpenAPI document; empty: none */
-    const struct expression *error_if; /* NULL: unset */
-    const char *classify;              /* NULL: unset */
-    bool is_slack;                     /* and it has no `errorIf` */
+    struct bytes description; /* the OpenAPI document; empty: none */
+    const char *classify;     /* NULL: unset */
+    bool has_error_if;        /* from which `classify` is compiled */
+    bool is_slack;            /* and it has no `errorIf` */
     struct login *login;
 };
 

@@ -3,11 +3,9 @@
 #include "programs/common/transfer/aws.h"
 #include "programs/common/transfer/url.h"
 #include "programs/connect/api/token.h"
-#include "programs/connect/api/verdict.h"
 #include "programs/connect/call/values.h"
 #include "runtime/clock.h"
 
-enum { CARRIED_BYTES_MIN = 8 };      /* masking a shorter secret would change ordinary data */
 enum { SECRET_PATH_BYTES_MIN = 24 }; /* a shorter one, such as /api/v2, holds no token */
 
 static struct bytes text_of(struct bytes value)
@@ -19,8 +17,7 @@ static struct bytes text_of(struct bytes value)
 }
 
 /* Notes a secret that the request carries, and that the response can therefore repeat. */
-static enum pawl_error carry(struct call *call, struct credentials *credentials,
-                             struct bytes secret)
+static enum pawl_error carry(struct call *call, struct bytes secret)
 {
     /* A service can repeat the token of "Bearer TOKEN" alone. */
     const uint8_t *space = secret.size > 0 ? memrchr(secret.data, ' ', secret.size) : NULL;
@@ -32,7 +29,7 @@ static enum pawl_error carry(struct call *call, struct credentials *credentials,
         TRY(masks_add(&call->masks, &call->arena, secret));
     if (secret.size < CARRIED_BYTES_MIN)
         return PAWL_OK;
-    return masks_add(&credentials->service.carried, &call->arena, secret);
+    return masks_add(&call->carried, &call->arena, secret);
 }
 
 static bool is_private(struct bytes setting)
@@ -52,7 +49,7 @@ static enum pawl_error headers_add(struct call *call, struct credentials *creden
 
     EACH_PAIR (pair, member_of(credentials->settings, "headers")) {
         if (is_secret(credentials->api, "headers", pair.key))
-            TRY(carry(call, credentials, text_of(pair.value)));
+            TRY(carry(call, text_of(pair.value)));
         TRY(request_header(call, request, pair.key, text_of(pair.value), true));
     }
     return PAWL_OK;
@@ -65,7 +62,7 @@ static enum pawl_error query_add(struct call *call, struct credentials *credenti
     struct node_pair pair;
     EACH_PAIR (pair, member_of(credentials->settings, "query"))
         if (is_secret(credentials->api, "query", pair.key))
-            TRY(carry(call, credentials, text_of(pair.value)));
+            TRY(carry(call, text_of(pair.value)));
 
     EACH_PAIR (pair, member_of(credentials->settings, "query"))
         url_pair_append(pair.key, text_of(pair.value), &pairs);
@@ -92,7 +89,7 @@ static enum pawl_error token_add(struct call *call, struct credentials *credenti
     const struct bytes login = member_of(credentials->settings, "login");
     const struct bytes cookie = value_map_string(login, KEY("cookie"));
     struct buffer text = {0};
-    TRY(carry(call, credentials, token));
+    TRY(carry(call, token));
 
     if (cookie.size > 0) {
         buffer_append(&text, cookie.data, cookie.size);
@@ -118,8 +115,8 @@ static enum pawl_error password_add(struct call *call, struct credentials *crede
                            credentials->api->type);
 
     TRY(request_password(call, request, user, password, false));
-    TRY(carry(call, credentials, request->encoded_password));
-    return carry(call, credentials, password);
+    TRY(carry(call, request->encoded_password));
+    return carry(call, password);
 }
 
 static enum pawl_error signature_add(struct call *call, struct bytes aws, struct request *request)
@@ -180,7 +177,7 @@ static enum pawl_error credentials_add(struct call *call, struct request *reques
     case API_LOGIN_PASSWORD:
         return password_add(call, credentials, request);
     case API_LOGIN_AWS:
-        TRY(carry(call, credentials, value_map_string(aws, KEY("sessionToken"))));
+        TRY(carry(call, value_map_string(aws, KEY("sessionToken"))));
         return signature_add(call, aws, request);
     case API_LOGIN_OAUTH:
     case API_LOGIN_SESSION:
@@ -205,7 +202,7 @@ static enum pawl_error url_mask(struct call *call, struct credentials *credentia
     if (path.size < SECRET_PATH_BYTES_MIN)
         return PAWL_OK;
     TRY(masks_add(&call->masks, &call->arena, path));
-    return masks_add(&credentials->service.carried, &call->arena, path);
+    return masks_add(&call->carried, &call->arena, path);
 }
 
 enum pawl_error credentials_read(struct call *call, const struct api *api,
@@ -215,10 +212,9 @@ enum pawl_error credentials_read(struct call *call, const struct api *api,
     *credentials_out = (struct credentials){.service = {.type = api->type,
                                                         .url = api->url,
                                                         .classify = api->classify,
+                                                        .has_error_if = api->has_error_if,
                                                         .is_slack = api->is_slack,
                                                         .key_header = api->key_header,
-                                                        .error_if = api->error_if,
-                                                        .verdict_check = verdict_check,
                                                         .credentials_add = credentials_add,
                                                         .user = credentials_out},
                                             .api = api};

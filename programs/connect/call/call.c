@@ -61,6 +61,13 @@ const char *call_quote(struct call *call, struct bytes text)
     return quoted != NULL ? quoted : "";
 }
 
+bool call_has_secret_in(const struct call *call, struct bytes text)
+{
+    const struct masks secrets = {.texts = call->masks.texts, .count = call->secret_count};
+
+    return masks_occur(&secrets, text);
+}
+
 bool call_declares_effect(const struct call *call)
 {
     return call->task != NULL &&

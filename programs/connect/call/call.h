@@ -70,6 +70,8 @@ struct call {
     struct running running;
     struct arena arena; /* of all that is taken for it */
     struct masks masks;
+    size_t secret_count;    /* of the masks, the first come from the definition's secrets */
+    struct masks carried;   /* the secrets that were sent, which a result must not repeat */
     struct bytes arguments; /* with their secrets */
     bool is_ended;          /* the task has been told already */
     bool is_returned;       /* it has had no effect, and is left to a worker that can log in */
@@ -105,6 +107,8 @@ enum pawl_error call_refuse(struct call *call, const char *type, const char *for
 /* Returns `text` for an error message: masked first and then shortened, so that no part of a
  * secret remains. The result is in the call's arena. */
 const char *call_quote(struct call *call, struct bytes text);
+/* Returns true if `text` has one of the definition's secrets, and is not only workflow data. */
+bool call_has_secret_in(const struct call *call, struct bytes text);
 /* Returns true if nothing waits for the step any more, or if this worker has to stop. */
 bool call_is_cancelled(struct call *call);
 /* Returns true if the definition says that the step has an effect, even if it looks like a read. */

@@ -3,6 +3,7 @@
 #include "client/worker/assignment.h"
 #include "programs/common/results/reduction.h"
 #include "programs/connect/call/values.h"
+#include "programs/connect/call/warning.h"
 #include "proto/text/callback_token.h"
 
 static bool is_http(const char *type)
@@ -63,6 +64,37 @@ static enum pawl_error result_reduce(struct call *call, struct buffer *result,
     return PAWL_OK;
 }
 
+/* The secret may also be ordinary data, such as an address, which a later step needs. */
+static void masking_warn(struct call *call)
+{
+    call_warn(call, "the result repeats a secret of the step, and has *** in its place; if that "
+                    "value is no credential, do not pass it as a secret");
+}
+
+void result_mask(struct call *call, struct buffer *result)
+{
+    struct buffer masked = {.limit = result->limit};
+    if (call->carried.count == 0 || result->is_failed)
+        return;
+
+    if (masks_write_value(&call->carried, buffer_bytes(result), &masked))
+        masking_warn(call);
+    buffer_done(result);
+    *result = masked;
+}
+
+enum pawl_error result_mask_body(struct call *call, struct bytes *body)
+{
+    struct buffer masked = {0};
+    if (!masks_occur(&call->carried, *body))
+        return PAWL_OK;
+
+    masking_warn(call);
+    masks_write(&call->carried, *body, &masked);
+    *body = arena_take(&call->arena, &masked);
+    return body->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
 enum pawl_error result_fit(struct call *call, struct buffer *result)
 {
     const char *type = pawl_task_type(call->task);
@@ -70,6 +102,7 @@ enum pawl_error result_fit(struct call *call, struct buffer *result)
 
     /* A service can return the URL of another step, which a filter could encode. */
     callback_tokens_mask(result);
+    result_mask(call, result);
 
     const enum pawl_error error = result_reduce(call, result, &diag);
     if (error == PAWL_E_EXPRESSION)

@@ -11,8 +11,11 @@ struct bytes result_filter(const struct call *call);
 MUST_USE enum pawl_error result_privacy_read(struct call *call);
 /* Call this as soon as an error could quote the response. A sensitive step then withholds it. */
 void result_privacy_begin(struct call *call);
-/* Leaves a result that is within the limits of a value as it is. Fails the call if a larger one
- * has no filter, if the filter fails, or if its output is still too large. */
+/* Replaces the carried secrets in a result, or in a body that is not read as JSON. */
+void result_mask(struct call *call, struct buffer *result);
+MUST_USE enum pawl_error result_mask_body(struct call *call, struct bytes *body);
+/* Masks the result. Leaves one that is within the limits of a value as it is. Fails the call if a
+ * larger one has no filter, if the filter fails, or if its output is still too large. */
 MUST_USE enum pawl_error result_fit(struct call *call, struct buffer *result);
 
 #endif

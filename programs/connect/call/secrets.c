@@ -24,6 +24,7 @@ struct filling {
     struct masks *masks;
     struct pawl_diag *diag;
     struct bytes callback_secret, callback_url;
+    struct masks *carried; /* may be NULL */
 };
 
 struct named_secret {
@@ -179,6 +180,17 @@ const char *masks_control_hint(const struct masks *masks, struct arena *arena, s
     return "";
 }
 
+static enum pawl_error text_carry(const struct filling *filling, struct bytes text)
+{
+    const struct bytes scheme = BYTES_LITERAL("Bearer ");
+    if (bytes_have_prefix(text, scheme)) /* a service can repeat the token alone */
+        text = bytes_of(text.data + scheme.size, text.size - scheme.size);
+
+    if (filling->carried == NULL || text.size < CARRIED_BYTES_MIN)
+        return PAWL_OK;
+    return masks_add(filling->carried, filling->arena, text);
+}
+
 /* Masks every string in a value, and every number that is long enough to be a credential. */
 static enum pawl_error value_mask(const struct filling *filling, struct bytes secret,
                                   struct bytes value)
@@ -189,14 +201,17 @@ static enum pawl_error value_mask(const struct filling *filling, struct bytes se
     struct bytes name, part;
     while (element_next(&elements, &part) || member_next(&members, &name, &part))
         TRY(value_mask(filling, secret, part));
-    if (value_string(value, &part))
+    if (value_string(value, &part)) {
+        TRY(text_carry(filling, part));
         return masks_add_named(filling->masks, filling->arena, secret, part);
+    }
     if (value_kind_of(value) != VALUE_INTEGER && value_kind_of(value) != VALUE_UNSIGNED)
         return PAWL_OK;
     value_text_append(value, &buffer);
     part = arena_take(filling->arena, &buffer);
     if (part.data == NULL)
         return PAWL_E_NO_MEMORY;
+    TRY(text_carry(filling, part));
     return part.size < NUMBER_BYTES_MIN ? PAWL_OK : masks_add(filling->masks, filling->arena, part);
 }
 
@@ -313,7 +328,12 @@ static enum pawl_error fill(const struct filling *filling, struct bytes value,
         TRY(value_take(&cursor, &part));
         if (!ways_follow(filling, ways, is_map ? &key : NULL, i, &next))
             return PAWL_E_NO_MEMORY;
-        TRY(fill(filling, part, &next, out));
+
+        /* Results have user names and addresses. authenticate.c knows which parts are proofs. */
+        struct filling below = *filling;
+        if (is_map && bytes_equal(key, BYTES_LITERAL("authentication")))
+            below.carried = NULL;
+        TRY(fill(&below, part, &next, out));
     }
     return PAWL_OK;
 }
@@ -339,11 +359,11 @@ static enum pawl_error ways_read(const struct filling *filling, struct bytes pla
 
 enum pawl_error secrets_fill(const char *directory, const char *callback_url,
                              struct bytes arguments, struct arena *arena, struct bytes *filled_out,
-                             struct masks *masks, struct pawl_diag *diag)
+                             struct masks *masks, struct masks *carried, struct pawl_diag *diag)
 {
     const struct bytes name = value_map_string(arguments, BYTES_LITERAL("callback"));
     const struct bytes url = bytes_string(callback_url);
-    const struct filling filling = {directory, arena, masks, diag, name, url};
+    const struct filling filling = {directory, arena, masks, diag, name, url, carried};
     struct buffer filled = {.limit = 0};
     struct ways ways = {.count = 0};
     struct bytes places;
@@ -461,6 +481,10 @@ bool masks_occur(const struct masks *masks, struct bytes text)
 
 void masks_write(const struct masks *masks, struct bytes text, struct buffer *out)
 {
+    if (!masks_occur(masks, text)) { /* that search is much faster */
+        buffer_append(out, text.data, text.size);
+        text.size = 0;
+    }
     for (size_t at = 0, size; at<text.size; at += size> 0 ? size : 1) {
         size = mask_size(masks, bytes_of(text.data + at, text.size - at));
         if (size > 0)
@@ -469,4 +493,32 @@ void masks_write(const struct masks *masks, struct bytes text, struct buffer *ou
             buffer_append(out, text.data + at, 1);
     }
     callback_tokens_mask(out);
+}
+
+bool masks_write_value(const struct masks *masks, struct bytes value, struct buffer *out)
+{
+    struct buffer text = {0}, masked = {0};
+    struct value_cursor rest = value_cursor_of(value);
+    struct value_head head;
+    bool has_replaced = false;
+
+    for (const uint8_t *at = rest.at; value_next(&rest, &head) == PAWL_OK; at = rest.at) {
+        const struct bytes encoded = bytes_of(at, (size_t)(rest.at - at));
+        buffer_reset(&text);
+        buffer_reset(&masked);
+        if (head.kind == VALUE_STRING || head.kind == VALUE_INTEGER || head.kind == VALUE_UNSIGNED)
+            value_text_append(encoded, &text);
+        masks_write(masks, buffer_bytes(&text), &masked);
+
+        const bool is_changed = !bytes_equal(buffer_bytes(&text), buffer_bytes(&masked));
+        out->is_failed |= text.is_failed || masked.is_failed;
+        has_replaced |= is_changed;
+        if (is_changed)
+            pack_string(out, buffer_bytes(&masked));
+        else
+            buffer_append(out, encoded.data, encoded.size);
+    }
+    buffer_done(&text);
+    buffer_done(&masked);
+    return has_replaced;
 }

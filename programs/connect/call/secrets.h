@@ -11,6 +11,10 @@
 #include "proto/base/arena.h"
 #include "proto/base/error.h"
 
+enum {
+    CARRIED_BYTES_MIN = 8
+}; /* masking a shorter secret in a result would change ordinary data */
+
 /* "PAWL_SECRET_STOCK_KEY" is that of stock-key. */
 #define SECRET_VARIABLE "PAWL_SECRET_"
 
@@ -25,11 +29,12 @@ struct masks {
 /* The arguments of a step with all secrets in their places, where the list that came with them says
  * that they are. directory NULL: there is none. PAWL_E_FORBIDDEN: one is not here; PAWL_E_INVALID:
  * one is empty or of another form. diag never shows one. callback_url, unless NULL, is the value of
- * the secret that the argument `callback` names. */
+ * the secret that the argument `callback` names. `carried`, unless NULL, gets the secrets that a
+ * result must not repeat, apart from those of an `authentication`. */
 MUST_USE enum pawl_error secrets_fill(const char *directory, const char *callback_url,
                                       struct bytes arguments, struct arena *arena,
                                       struct bytes *filled_out, struct masks *masks,
-                                      struct pawl_diag *diag);
+                                      struct masks *carried, struct pawl_diag *diag);
 /* Returns the end of an error message that names a secret with a control character in `text`, or ""
  * if there is none. */
 const char *masks_control_hint(const struct masks *masks, struct arena *arena, struct bytes text);
@@ -43,5 +48,8 @@ bool masks_occur(const struct masks *masks, struct bytes text);
 /* Appends `text` with "***" for each of them, also where it is percent-encoded or escaped as in a
  * JSON string. */
 void masks_write(const struct masks *masks, struct bytes text, struct buffer *out);
+/* The same for the keys and strings of a value, and for its numbers, because a secret can be a PIN.
+ * Returns true if it has replaced anything. */
+bool masks_write_value(const struct masks *masks, struct bytes value, struct buffer *out);
 
 #endif

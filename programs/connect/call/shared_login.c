@@ -69,6 +69,9 @@ static enum pawl_error tokens_write(struct shared_login *login, uint64_t holder)
     struct arena *arena = &login->call->arena;
     struct login_tokens tokens = login->tokens;
     struct buffer encoded = {0}, packed = {0};
+    if (holder == 0 && login->is_kept_only_if_rotated && tokens.rotation_count == 0)
+        return login_record_exchange(login->call, &login->record, value_null, &login->diag);
+
     tokens.holder = holder;
     if (holder != 0 || tokens.refresh.size + tokens.access.size > TOKENS_BYTES_MAX)
         tokens.access = bytes_of(NULL, 0);

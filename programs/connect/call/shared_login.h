@@ -37,6 +37,7 @@ struct shared_login {
     struct call *call;
     struct login_tokens tokens; /* in the call's arena */
     enum shared_login_state state;
+    bool is_kept_only_if_rotated;
 
     struct login_record record;
     uint8_t name[crypto_generichash_BYTES_MIN], key[crypto_secretbox_KEYBYTES];

@@ -12,11 +12,21 @@ static bool authenticate_anew(struct call *call, const struct request *request)
     return request->is_token_cached;
 }
 
+/* `proof` is sent to the service, which may repeat it. */
+static enum pawl_error proof_carry(struct call *call, struct bytes proof)
+{
+    return proof.size < CARRIED_BYTES_MIN ? PAWL_OK
+                                          : masks_add(&call->carried, &call->arena, proof);
+}
+
 static enum pawl_error bearer_set(struct call *call, struct request *request, struct bytes token)
 {
     struct buffer text = {.limit = 0};
     if (token.size == 0)
         return call_refuse(call, "configuration", "the authentication has no token");
+    /* A token from the workflow's data is in its history, and a later step may need it again. */
+    if (request->token.size > 0 || call_has_secret_in(call, token))
+        TRY(proof_carry(call, token));
     TRY(masks_add(&call->masks, &call->arena, token));
     buffer_append(&text, "Bearer ", 7);
     buffer_append(&text, token.data, token.size);
@@ -39,7 +49,13 @@ static enum pawl_error password_set(struct call *call, struct request *request, 
     if (!is_digest && memchr(user.data, ':', user.size) != NULL) /* RFC 7617, 2 */
         return call_refuse(call, "configuration",
                            "the username of basic authentication cannot contain a colon");
-    return request_password(call, request, user, password, is_digest);
+    TRY(request_password(call, request, user, password, is_digest));
+
+    /* With an empty password, the user is the key, as at Stripe. */
+    if (call_has_secret_in(call, user) || call_has_secret_in(call, password))
+        TRY(proof_carry(call, request->encoded_password));
+    const struct bytes proof = password.size > 0 ? password : user;
+    return call_has_secret_in(call, proof) ? proof_carry(call, proof) : PAWL_OK;
 }
 
 static enum pawl_error authenticate(struct call *call, struct bytes policy, struct request *request)

@@ -91,6 +91,26 @@ void response_headers_pack(const struct call *call, const struct answer *answer,
     counted_close(headers);
 }
 
+static bool has_output(const struct call *call, const char *form)
+{
+    return bytes_equal(value_map_string(call->arguments, KEY("output")), bytes_string(form));
+}
+
+/* `errorIf` sees XML as the step does, also with `localNames`. */
+static void service_body_pack(const struct call *call, const struct named_service *service,
+                              struct bytes body, struct bytes type, struct buffer *out)
+{
+    const size_t begin = out->size;
+    const struct xml_options options = {.has_local_names =
+                                            value_map_is_true(call->arguments, KEY("localNames"))};
+    if (service->has_error_if && has_output(call, "xml") &&
+        content_read_xml(body, type, options, out, &(struct pawl_diag){0}) == PAWL_OK)
+        return;
+
+    out->size = begin;
+    response_body_pack(body, type, out);
+}
+
 static void response_pack(const struct call *call, const struct request *request,
                           const struct answer *answer, struct buffer *out)
 {
@@ -108,9 +128,9 @@ static void response_pack(const struct call *call, const struct request *request
     pack_text(out, "headers");
     response_headers_pack(call, answer, service->classify, out);
 
-    masks_write(&service->carried, answer->body, &body);
+    masks_write(&call->carried, answer->body, &body);
     pack_text(out, "body");
-    response_body_pack(buffer_bytes(&body), answer->type, out);
+    service_body_pack(call, service, buffer_bytes(&body), answer->type, out);
     if (!content_decode(buffer_bytes(&body), answer->type, &text, NULL))
         text.size = 0;
     pack_pair_string(out, "text", buffer_bytes(&text));
@@ -122,22 +142,37 @@ static void response_pack(const struct call *call, const struct request *request
 
 /* ---- the judgement ---- */
 
-bool result_is_parsed_body(const struct call *call)
+/* Only the author knows whether that is data. With another `output`, the definition has asked for
+ * more than the result. */
+static void suspicion_warn(struct call *call, const struct request *request,
+                           const struct answer *answer)
 {
-    const struct bytes form = value_map_string(call->arguments, KEY("output"));
+    const bool is_plain =
+        value_map_string(call->arguments, KEY("output")).size == 0 || has_output(call, "content");
+    struct buffer body = {0};
+    bool is_ok = true;
+    if (request->service == NULL || request->service->classify != NULL || !is_plain ||
+        answer->body.size == 0 || memmem(answer->body.data, answer->body.size, "\"ok\"", 4) == NULL)
+        return;
 
-    return form.size == 0 || bytes_equal(form, KEY("content")) || bytes_equal(form, KEY("xml"));
+    response_body_pack(answer->body, answer->type, &body);
+    if (!body.is_failed && value_boolean(value_map_part(buffer_bytes(&body), KEY("ok")), &is_ok) &&
+        !is_ok)
+        call_warn(call,
+                  "%s answered with 'ok: false', and the step has succeeded; if that is a failure, "
+                  "set 'errorIf: .ok == false' in the resource, and otherwise 'errorIf: false'",
+                  request->service->type);
+    buffer_done(&body);
 }
 
 /* Returns NULL if no built-in expression applies. */
-static const char *built_in_of(const struct call *call, const struct request *request,
-                               const struct answer *answer)
+static const char *built_in_of(const struct request *request, const struct answer *answer)
 {
     if (answer->status >= 400)
         return answer->body.size <= AWS_ERROR_BYTES_MAX ? judgement_of_aws : NULL;
 
     const bool is_slack = request->service != NULL && request->service->is_slack;
-    return is_slack && result_is_parsed_body(call) ? judgement_of_slack : NULL;
+    return is_slack ? judgement_of_slack : NULL;
 }
 
 /* Returns the error of the resource's expression. */
@@ -146,7 +181,7 @@ static enum pawl_error expressions_apply(struct call *call, const struct request
                                          struct pawl_diag *diag)
 {
     const char *own = request->service != NULL ? request->service->classify : NULL;
-    const char *built_in = built_in_of(call, request, answer);
+    const char *built_in = built_in_of(request, answer);
     struct buffer response = {0}, failed_items = {0};
     if (own == NULL && built_in == NULL)
         return PAWL_OK;
@@ -204,8 +239,8 @@ enum pawl_error response_classify(struct call *call, const struct request *reque
         return error;
     if (error != PAWL_OK && is_accepted) {
         effect_state(call, request, answer, PAWL_EFFECT_UNKNOWN);
-        return call_refuse(call, "configuration",
-                           "'classify' of %s fails: %s; the response was: %s",
+        return call_refuse(call, "configuration", "'%s' of %s fails: %s; the response was: %s",
+                           request->service->has_error_if ? "errorIf" : "classify",
                            request->service->type, diag.text, answer_excerpt(call, answer));
     }
     if (error != PAWL_OK) /* the error page of a proxy must not end the retries */
@@ -215,8 +250,10 @@ enum pawl_error response_classify(struct call *call, const struct request *reque
 
     effect_state(call, request, answer, judgement.is_success ? PAWL_EFFECT_DONE : judgement.effect);
     call->has_succeeded |= judgement.is_success;
-    if (judgement.is_success)
+    if (judgement.is_success) {
+        suspicion_warn(call, request, answer);
         return PAWL_OK;
+    }
 
     /* After a 401, authenticate_and_send has already tried a new token. */
     if (judgement.renews_login && request->service != NULL && answer->status != UNAUTHORIZED)

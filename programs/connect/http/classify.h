@@ -10,9 +10,6 @@
 MUST_USE enum pawl_error response_classify(struct call *call, const struct request *request,
                                            const struct answer *answer, bool is_accepted);
 
-/* Returns true if the step's result is the parsed body, which is the scope of `errorIf`. */
-bool result_is_parsed_body(const struct call *call);
-
 /* Appends the JSON or XML of a body as a value, or else null. */
 void response_body_pack(struct bytes body, struct bytes type, struct buffer *out);
 /* Appends a map of the headers, with secrets and cookies masked. A header also appears in each

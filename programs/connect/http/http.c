@@ -149,14 +149,22 @@ static enum pawl_error answer_mask(struct call *call, const struct named_service
         else if (keeps_headers && masks_occur(&call->masks, bytes_string(answer->headers[i].value)))
             TRY(redaction_check(call, service, "headers"));
 
-    if (!masks_occur(&service->carried, answer->body))
+    if (!masks_occur(&call->carried, answer->body))
         return PAWL_OK;
     TRY(redaction_check(call, service, "body"));
 
     struct buffer masked = {0};
-    masks_write(&service->carried, answer->body, &masked);
+    masks_write(&call->carried, answer->body, &masked);
     answer->body = arena_take(&call->arena, &masked);
     return answer->body.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+/* Any other body can become base64, in which no secret is found. In JSON, *** in place of a number
+ * would be a syntax error. */
+static bool is_read_as_json(const struct call *call, const struct answer *answer)
+{
+    return content_is_json(answer->type) &&
+           !bytes_equal(value_map_string(call->arguments, KEY("output")), KEY("raw"));
 }
 
 /* ---- the step ---- */
@@ -189,9 +197,11 @@ static enum pawl_error request_send(struct call *call, struct request *request,
     TRY(response_classify(call, request, &answer, is_success));
     if (request->service != NULL)
         TRY(answer_mask(call, request->service, &answer));
+    else if (request->download == NULL && !is_read_as_json(call, &answer))
+        TRY(result_mask_body(call, &answer.body));
     TRY(answer_pack(call, request, &answer, output));
-    if (request->service != NULL && !output->is_failed)
-        TRY(request->service->verdict_check(call, request, &answer, buffer_bytes(output)));
+    if (request->service == NULL) /* before a part of it goes to the file store */
+        result_mask(call, output);
     return storing_finish(call, request, stored_list_extract(call, output));
 }
 
@@ -226,8 +236,7 @@ enum pawl_error http_send(struct call *call, struct request *request, struct byt
     TRY(request_sign(call, request));
 
     for (unsigned count = 1;; count++) {
-        struct download download = {
-            .call = call, .secrets = request->service != NULL ? &request->service->carried : NULL};
+        struct download download = {.call = call, .secrets = &call->carried};
         request->download = bytes_equal(form, BYTES_LITERAL("file")) ? &download : NULL;
         const enum pawl_error error = request_send(call, request, authentication, output);
         request->download = NULL;

@@ -408,8 +408,11 @@ static enum pawl_error tokens_renew(struct grant *grant, struct bytes key, struc
     struct call *call = grant->call;
     struct login_tokens *tokens = &login->tokens;
 
-    /* A token from a workflow's data is in its history, and would protect no record. */
-    const bool is_shared = masks_occur(&call->masks, configured_token(grant));
+    /* Workflows can bring the token of each customer, and a namespace has few records. */
+    login->is_kept_only_if_rotated =
+        !call->is_resource && !call_has_secret_in(call, configured_token(grant));
+
+    const bool is_shared = call->task != NULL || call->probed_type != NULL;
     if (is_shared) {
         TRY(endpoint_find(grant, &grant->request.uri)); /* a discovery could outlast the lease */
         TRY(shared_login_open(login, grant->refresh_key, digest));

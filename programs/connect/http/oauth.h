@@ -2,8 +2,8 @@
  *
  * 1. A token is cached until shortly before it expires or until a service rejects it.
  * 2. Concurrent calls with the same policy make one token request.
- * 3. A refresh token in a response replaces the configured one. If that is a secret, the
- *    cluster stores the replacement (shared_login.h), and otherwise only this process does.
+ * 3. A refresh token in a response replaces the configured one, and the cluster stores it
+ *    (shared_login.h).
  */
 #ifndef PAWL_CONNECT_OAUTH_H
 #define PAWL_CONNECT_OAUTH_H

@@ -44,7 +44,7 @@ static bool has_secret(const struct masks *masks, const char *location)
 static enum pawl_error strip(struct call *call, struct request *request, const char *location)
 {
     call->is_resource = false; /* the operator has not named this address */
-    if (request->service != NULL && has_secret(&request->service->carried, location))
+    if (request->service != NULL && has_secret(&call->carried, location))
         return call_refuse(call, "communication",
                            "%s %s is sent on to another host, with a secret of %s in the URL",
                            request->method, request_place(call, request), request->service->type);

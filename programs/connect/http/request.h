@@ -15,24 +15,19 @@ struct part {
 };
 
 struct download;
-struct expression;
 struct request;
 
 /* The resource to which a request goes. */
 struct named_service {
-    const char *type;                  /* "api.billing" */
-    const char *url;                   /* without a final slash */
-    const char *classify;              /* a jq program; NULL: unset */
-    bool is_slack;                     /* and it has no `errorIf` */
-    const char *key_header;            /* the idempotency header that it honours; NULL: none */
-    const struct expression *error_if; /* holds for a body that reports a failure; NULL: unset */
-    /* Fails the call if the result of a successful response reports a failure. */
-    enum pawl_error (*verdict_check)(struct call *call, const struct request *request,
-                                     const struct answer *answer, struct bytes result);
+    const char *type;       /* "api.billing" */
+    const char *url;        /* without a final slash */
+    const char *classify;   /* a jq program; NULL: unset */
+    bool has_error_if;      /* from which that program is compiled */
+    bool is_slack;          /* and it has no `errorIf` */
+    const char *key_header; /* the idempotency header that it honours; NULL: none */
     /* Completes the request before each transmission. */
     enum pawl_error (*credentials_add)(struct call *call, struct request *request, void *user);
     void *user;
-    struct masks carried; /* the secrets that were sent, which are masked in the response too */
 
     struct bytes token; /* of the latest request; empty: its login cannot be renewed */
     bool is_token_adopted;

@@ -317,8 +317,11 @@ enum pawl_error mail_run(struct call *call, const struct mail_account *account,
     struct omissions omitted = {0};
     TRY(message_read(call, &message, &omitted));
     id_write(call, &account->from, id);
-    for (size_t i = 0; i < message.recipients.count; i++)
+    for (size_t i = 0; i < message.recipients.count; i++) {
         address_add(&submission, message.recipients.at[i].address);
+        if (i < message.to_count)
+            submission.to_count = submission.address_count;
+    }
     TRY(message_stream(call, &message, &submission.content));
     TRY(submit(call, &submission));
 

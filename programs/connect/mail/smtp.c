@@ -85,6 +85,14 @@ static int command_note(CURL *curl, curl_infotype type, char *data, size_t size,
     return 0;
 }
 
+static bool has_rejected_all_of_to(const struct submission *submission)
+{
+    for (size_t i = 0; i < submission->to_count; i++)
+        if (submission->replies[i].code / 100 != 5)
+            return false;
+    return true;
+}
+
 /* Returns false to abandon the session. */
 static bool reply_note(struct session *session, struct smtp_reply reply)
 {
@@ -110,9 +118,15 @@ static bool reply_note(struct session *session, struct smtp_reply reply)
     submission->replies[index] = reply;
     if (reply.code / 100 == 4 || submission->address_count == 1)
         session->refused = submission->addresses[index];
-    if (reply.code / 100 == 5 && session->answered_count < submission->address_count)
-        session->refusal.code = 0; /* the other addresses decide */
-    return reply.code / 100 != 4;
+    if (reply.code / 100 != 5 || session->answered_count == submission->address_count)
+        return reply.code / 100 != 4;
+
+    if (session->answered_count == submission->to_count && has_rejected_all_of_to(submission)) {
+        session->refused = index == 0 ? submission->addresses[0] : "every address in 'to'";
+        return false;
+    }
+    session->refusal.code = 0; /* the other addresses decide */
+    return true;
 }
 
 static size_t line_take(char *data, size_t size, size_t count, void *user)

@@ -19,10 +19,12 @@ struct submission {
     const char *addresses[RECIPIENTS_MAX];
     struct smtp_reply replies[RECIPIENTS_MAX]; /* to each address; set by smtp_submit */
     size_t address_count;
+    size_t to_count; /* the first addresses, which are those of `to` */
 };
 
 /* Returns PAWL_OK if the server accepted the message for at least one address, and rejected the
- * others permanently. If it defers an address, nothing is sent, so a retry repeats no message. */
+ * others permanently. If it defers an address, nothing is sent, so a retry repeats no message.
+ * Nothing is sent either if it rejects all of `to`, because a copy alone is no delivery. */
 MUST_USE enum pawl_error smtp_submit(struct call *call, struct submission *submission);
 
 #endif

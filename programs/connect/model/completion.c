@@ -27,14 +27,21 @@ struct usage completion_usage(struct bytes response)
 }
 
 /* Servers have many words for an incomplete answer, so only those for a complete one count. */
-static enum pawl_error finish_check(struct call *call, struct bytes reason)
+bool finish_is_complete(struct bytes reason)
 {
-    const char *type = pawl_task_type(call->task);
     for (const char *const *word =
              NAMES("", "stop", "tool_calls", "eos", "eos_token", "end_turn", "stop_sequence");
          *word != NULL; word++)
         if (bytes_equal(reason, bytes_string(*word)))
-            return PAWL_OK;
+            return true;
+    return false;
+}
+
+static enum pawl_error finish_check(struct call *call, struct bytes reason)
+{
+    const char *type = pawl_task_type(call->task);
+    if (finish_is_complete(reason))
+        return PAWL_OK;
     if (bytes_equal(reason, KEY("length")))
         return call_refuse(call, "runtime",
                            "the answer of %s was truncated at the token limit; raise 'max_tokens' "
@@ -158,6 +165,20 @@ static enum pawl_error tool_call_pack(struct call *call, const struct prompt *pr
     return PAWL_OK;
 }
 
+/* `one` is an element of `tool_calls`. Some servers give all calls one ID, or an empty one. */
+static bool repeats_earlier_call(struct bytes tool_calls, struct bytes one)
+{
+    const struct bytes id = value_map_string(one, KEY("id"));
+    struct bytes earlier;
+
+    for (struct value_cursor rest = elements_of(tool_calls);
+         id.size > 0 && element_next(&rest, &earlier) && earlier.data != one.data;)
+        if (bytes_equal(value_map_string(earlier, KEY("id")), id) &&
+            bytes_equal(member_of(earlier, "function"), member_of(one, "function")))
+            return true;
+    return false;
+}
+
 enum pawl_error completion_pack(struct call *call, const struct prompt *prompt,
                                 const struct completion *completion, const struct usage *usage,
                                 struct buffer *out)
@@ -172,9 +193,11 @@ enum pawl_error completion_pack(struct call *call, const struct prompt *prompt,
         pack_value(out, completion->value);
     }
     pack_text(out, "toolCalls");
-    pack_array(out, element_count(completion->tool_calls));
+    const struct counted list = counted_array(out);
     for (struct bytes one; element_next(&tool_calls, &one);)
-        TRY(tool_call_pack(call, prompt, one, out));
+        if (!repeats_earlier_call(completion->tool_calls, one))
+            TRY(tool_call_pack(call, prompt, one, out));
+    counted_close(list);
     pack_pair_string(out, "finishReason", completion->finish_reason);
     pack_text(out, "usage");
     pack_map(out, 3);

@@ -15,6 +15,7 @@ enum { GROUPS_MAX = 4096 };
 struct group {
     struct bytes key;   /* of a member */
     struct bytes first; /* the first piece of an element */
+    struct bytes index; /* of a tool call, in the latest piece that has its ID */
     struct buffer pieces;
 };
 
@@ -75,6 +76,16 @@ static bool is_label(struct bytes key)
     return false;
 }
 
+/* A server can send a call twice. No valid object is a repetition of a shorter one. */
+static size_t unrepeated_size(struct bytes text)
+{
+    for (size_t size = 1; size <= text.size / 2; size++)
+        if (text.size % size == 0 && text.data[0] == '{' && text.data[size - 1] == '}' &&
+            memcmp(text.data, text.data + size, text.size - size) == 0)
+            return size;
+    return text.size;
+}
+
 static void texts_join(struct bytes key, struct bytes pieces, struct buffer *out)
 {
     struct buffer joined = {0};
@@ -83,6 +94,8 @@ static void texts_join(struct bytes key, struct bytes pieces, struct buffer *out
         if (value_string(piece, &text) && (joined.size == 0 || !is_label(key)))
             buffer_append(&joined, text.data, text.size);
 
+    if (bytes_equal(key, KEY("arguments")))
+        joined.size = unrepeated_size(buffer_bytes(&joined));
     pack_string(out, buffer_bytes(&joined));
     out->is_failed |= joined.is_failed;
     buffer_done(&joined);
@@ -115,18 +128,32 @@ static bool have_same(struct bytes one, struct bytes other, const char *key)
     return bytes_equal(member_of(one, key), member_of(other, key));
 }
 
-/* Some servers omit `index`, and some give every call the index 0. So a new ID starts a new call,
- * and a piece without an ID continues the latest call that fits. */
+static bool names_other_tool(struct bytes one, struct bytes other)
+{
+    const struct bytes name = value_map_string(member_of(one, "function"), KEY("name"));
+    const struct bytes other_name = value_map_string(member_of(other, "function"), KEY("name"));
+
+    return name.size > 0 && other_name.size > 0 && !bytes_equal(name, other_name);
+}
+
+/* Some servers omit `index`, some give every call the index 0, and some give one call several. So
+ * the ID decides, and a piece without one continues the latest call that fits. */
 static size_t tool_call_find(const struct buffer *groups, struct bytes piece)
 {
     const bool has_id = value_map_string(piece, KEY("id")).size > 0;
-    const bool has_index = value_kind_of(member_of(piece, "index")) == VALUE_INTEGER;
+    const struct bytes index = member_of(piece, "index");
 
     for (size_t i = group_count(groups); i > 0; i--) {
-        const struct bytes first = group_at(groups, i - 1)->first;
-        if ((!has_id || have_same(first, piece, "id")) &&
-            (!has_index || have_same(first, piece, "index")))
-            return i - 1;
+        struct group *group = group_at(groups, i - 1);
+        const bool has_index = value_kind_of(index) != VALUE_INTEGER ||
+                               bytes_equal(index, member_of(group->first, "index")) ||
+                               bytes_equal(index, group->index);
+        if (has_id ? !have_same(group->first, piece, "id") || names_other_tool(group->first, piece)
+                   : !has_index)
+            continue;
+        if (has_id)
+            group->index = index;
+        return i - 1;
     }
     return group_count(groups);
 }

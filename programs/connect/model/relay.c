@@ -5,6 +5,7 @@
 #include "programs/common/resources/document.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/content.h"
+#include "programs/connect/model/completion.h"
 #include "programs/connect/model/deltas.h"
 #include "programs/connect/model/message_text.h"
 #include "proto/base/utf8.h"
@@ -52,16 +53,30 @@ static void choice_take(struct relay *relay, struct bytes choice)
     if (!relay->is_muted)
         relay_text(relay->call, message_text(&relay->call->arena, delta));
 
-    if (value_map_string(choice, KEY("finish_reason")).size > 0) {
+    const struct bytes reason = value_map_string(choice, KEY("finish_reason"));
+    struct bytes earlier = {0};
+    if (reason.size == 0)
+        return;
+
+    /* Some servers end every stream with "stop", even after "length". */
+    (void)value_string(relay->finish_reason, &earlier);
+    if (earlier.size == 0 || (finish_is_complete(earlier) && !finish_is_complete(reason)))
         member_keep(relay, choice, "finish_reason", &relay->finish_reason);
-        relay->state = RELAY_FINISHED;
-    }
+    relay->state = RELAY_FINISHED;
+}
+
+/* Returns true for an event that is itself the report of an error. */
+static bool is_error(const struct relay *relay, struct bytes event)
+{
+    return relay->events.is_error ||
+           bytes_equal(value_map_string(event, KEY("object")), KEY("error")) ||
+           bytes_equal(value_map_string(event, KEY("type")), KEY("error"));
 }
 
 static void event_take(struct relay *relay, struct bytes data)
 {
     if (bytes_have_prefix(data, KEY("[DONE]"))) {
-        relay->state = RELAY_DONE;
+        relay->state = relay->state == RELAY_FINISHED ? RELAY_DONE : RELAY_ABORTED;
         return;
     }
 
@@ -80,6 +95,10 @@ static void event_take(struct relay *relay, struct bytes data)
     member_keep(relay, event, "usage", &relay->usage);
     member_keep(relay, choice, "error", &relay->error);
     member_keep(relay, event, "error", &relay->error);
+    if (relay->error.size == 0 && is_error(relay, event)) {
+        relay->error = arena_copy(&relay->call->arena, event);
+        relay->deltas.is_failed |= relay->error.data == NULL;
+    }
     if (relay->error.size > 0)
         relay->state = RELAY_ERROR;
     else
@@ -196,6 +215,11 @@ enum pawl_error relay_response(struct relay *relay, struct bytes *response_out)
     case RELAY_UNUSED:
     case RELAY_OPEN:
         return call_fail(call, "communication", "the stream of %s ended before its answer did",
+                         type);
+    case RELAY_ABORTED:
+        return call_fail(call, "communication",
+                         "the stream of %s ended without a finish reason, so its answer may be "
+                         "incomplete; if the server never sends one, remove 'stream'",
                          type);
     case RELAY_MALFORMED:
         return call_fail(call, "communication", "an event of %s is not a JSON object: %s", type,

@@ -13,6 +13,7 @@ enum relay_state {
     RELAY_OPEN,
     RELAY_FINISHED, /* the model has stopped; the usage may follow */
     RELAY_DONE,
+    RELAY_ABORTED,   /* the stream has ended without a finish reason */
     RELAY_ERROR,     /* `error` has the provider's own report */
     RELAY_MALFORMED, /* an event is no JSON object */
     RELAY_TOO_LARGE,

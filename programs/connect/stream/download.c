@@ -46,8 +46,8 @@ static enum pawl_error secrets_check(struct download *download, struct bytes chu
 
     if (masks_occur(download->secrets, buffer_bytes(tail)))
         return diag_fail(&download->diag, PAWL_E_FORBIDDEN,
-                         "the response contains a secret of the service's login, so it is not "
-                         "stored as a file");
+                         "the response contains a secret of the step or of its login, so it is "
+                         "not stored as a file");
 
     for (size_t i = 0; i < download->secrets->count; i++) {
         const size_t longest = ESCAPE_BYTES_MAX * download->secrets->texts[i].size;

@@ -8,6 +8,7 @@
 struct event_stream {
     size_t line_at, at; /* offsets of the current line, and of the next byte */
     struct buffer data; /* of the current event */
+    bool is_error;      /* the event has that type, or its data is in a field of that name */
     bool is_complete;   /* `data` has been returned */
 };
 

@@ -123,7 +123,8 @@ def case_an_error_with_status_200_fails_the_step(test):
         events = json.loads(history(shop))['events']
         assert [event['effect'] for event in events if 'effect' in event] == [effect]
 
-    assert shop.result(call('chat', 'post', '/failure', output='response'))['content'] == failure
+    whole = shop.error(call('chat', 'post', '/failure', output='response'))
+    assert whole['data']['body'] == failure
     assert shop.result(call('chat', 'post', '/data')) == data
     assert shop.error(call('batch', 'get', '/data'))['type'].endswith('/communication')
     assert shop.error(call('batch', 'get', '/failure'))['type'].endswith('/configuration')

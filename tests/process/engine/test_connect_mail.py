@@ -182,6 +182,8 @@ def case_each_reply_has_its_result(test):
 
     for task, status, attempts in (
             (mail(['gone@example.com', 'gone2@example.com']), 550, 1),
+            (mail('gone@example.com', bcc='a@example.com'), 550, 1),
+            (mail(['gone@example.com', 'gone2@example.com'], cc='a@example.com'), 550, 1),
             (mail('a@example.com', 'banned'), 553, 1), (mail('spam@example.com'), 554, 1),
             ({**mail('full@example.com'), **ONCE}, 452, 2)):
         server.senders.clear()

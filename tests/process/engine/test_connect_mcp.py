@@ -87,7 +87,7 @@ def case_the_official_server_over_http(test):
                            headers={'X-Shop': 'one'})
         seen = shop.result(only(tool(signed, 'caller', None, version)),
                            use=SECRETS)['structuredContent']
-        assert (seen['authorization'], seen['x-shop']) == (f'Bearer {TOKEN}', 'one')
+        assert (seen['authorization'], seen['x-shop']) == ('Bearer ***', 'one')
         assert seen['mcp-protocol-version'] == (version or '2025-06-18')
         assert seen['idempotency-key'] and ('mcp-session-id' in seen) == (version is None)
 
@@ -106,7 +106,7 @@ def case_the_official_server_over_stdio(test):
     shop = start(test, '--mcp-stdio')
     at = over_stdio(*SERVER, environment={'KEY': '${ $secrets.token }'})
     seen = shop.result(only(tool(at, 'caller')), use=SECRETS)['structuredContent']
-    assert (seen['KEY'], seen['PATH']) == (TOKEN, test.environment['PATH'])
+    assert (seen['KEY'], seen['PATH']) == ('***', test.environment['PATH'])
     assert seen['PAWL_IDEMPOTENCY_KEY']
     assert not {'MODEL_KEY', 'PAWL_SECRET_TOKEN', 'PAWL_CONNECTION'} & set(seen)
     large = tool(over_stdio(*SERVER), 'order_get', {'id': 7, 'note': '${ .note * 20000 }'},

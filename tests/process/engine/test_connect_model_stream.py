@@ -58,6 +58,18 @@ FORMS = {
         *ending('tool_calls')]),
     'calls with one index': (CALLS, 'tool_calls', [
         *pieces(*({**call, 'index': 0} for call in CALLS['tool_calls'])), *ending('tool_calls')]),
+    'a call that is sent twice': (CALLS, 'tool_calls', [
+        *pieces(function_call('a', 'order_get', '{"id": 7}', index=0),
+                function_call('a', 'order_get', '{"id"', index=1), arguments(': 7}', index=1),
+                function_call('b', 'stock', '', index=2),
+                function_call('b', 'stock', '{}', index=3)),
+        *ending('tool_calls')]),
+    'tools with one ID': (
+        {**CALLS, 'tool_calls': [{**call, 'id': 'a'} for call in CALLS['tool_calls']]},
+        'tool_calls', [
+            *pieces(*({**call, 'id': 'a', 'index': at}
+                     for at, call in enumerate(CALLS['tool_calls']))),
+            *ending('tool_calls')]),
     'calls without an index': (
         {**CALLS, 'tool_calls': [{**CALLS['tool_calls'][0], **SIGNED}, CALLS['tool_calls'][1]]},
         'tool_calls', [
@@ -112,6 +124,10 @@ def case_the_result_is_that_without_streaming(test):
     asked = next(body for body in provider.requests if 'stream' in body)
     assert asked['stream_options'] == {'include_usage': True}
 
+    provider.respond = lambda _: completion(
+        {**CALLS, 'tool_calls': CALLS['tool_calls'] * 2}, 'tool_calls')
+    assert [call['id'] for call in shop.result(only(ask(tools=TOOLS)))['toolCalls']] == ['a', 'b']
+
 
 @pytest.mark.shared
 def case_a_follower_gets_the_text_of_the_first_answer(test):
@@ -144,6 +160,13 @@ def case_a_stream_that_fails_half_way(test):
     cases = [  # the reply, a part of the error, and whether the step is retried
         (stream(half, hang_up), 'POST', True),
         (stream(half), 'ended before its answer', True),
+        (stream(half, b'data: [DONE]\n\n'), 'without a finish reason', True),
+        (stream(half, b'error: {"code": 500, "message": "no memory"}\n\n', *ending()), 'no memory',
+         True),
+        (stream(half, b'event: error\ndata: {"message": "busy"}\n\n', *ending()), 'busy', True),
+        (stream(half, {'object': 'error', 'message': 'dead'}, *ending()), 'dead', True),
+        (stream(half, delta('length'), *ending()), 'token limit', False),
+        (stream(half, delta('stop'), *ending('content_filter')), 'content filter', False),
         (stream(half, b'data: <html>\n\n'), 'not a JSON object: <html>', True),
         (stream(half, {'error': {'message': 'sorry', 'type': 'server_error'}}), 'sorry', True),
         (stream(half, {**delta('error'), 'error': {'code': 502, 'message': 'gone'}}), 'gone', True),

@@ -92,6 +92,22 @@ def case_a_login_survives_a_restart(test):
 
 
 @pytest.mark.shared
+def case_a_token_from_the_input_survives_a_restart(test):
+    books = Books(test)
+    shop = connect(test, {}, '--allow', '127.0.0.1', types=('http',))
+    task = only(http('get', {'uri': books.stub.at('/invoices'), 'authentication': {'oauth2': {
+        'authority': books.stub.at(''), 'endpoints': {'token': '/token'}, 'grant': 'refresh_token',
+        'client': {'id': 'shop'}, 'subject': {'token': '${ .token }', 'type': 'refresh_token'}}}}))
+
+    for _ in range(2):
+        shop.result(task, {'token': 'refresh-token-0'})
+        shop.connector.terminate()
+        assert shop.connector.wait() == 0
+        shop.connector, books.access = shop.connect(), None
+    assert (books.count, books.reused) == (2, [])
+
+
+@pytest.mark.shared
 def case_connectors_share_one_refresh(test):
     books = Books(test)
     shop = two_connectors(test, books)

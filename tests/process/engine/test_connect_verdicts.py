@@ -1,4 +1,5 @@
 """How a connector judges a path and a response, and where its warnings go."""
+import base64
 import json
 import pathlib
 import re
@@ -8,6 +9,7 @@ import yaml
 from cluster import wait_until
 from connector import echo, http, only
 from named_services import SECRET, call, connect, history, serve
+from stored_files import StoredFiles
 from stub import raw
 
 GUIDE = pathlib.Path(__file__).parents[3] / 'docs/reference/resources.md'
@@ -139,7 +141,7 @@ def case_slack_and_aws_have_built_in_expressions(test):
         (200, {'ok': False, 'error': code}, verdict) for code, verdict in (
             ('already_in_channel', REJECTED), ('ratelimited', THROTTLED),
             ('internal_error', DOUBTED), (None, DOUBTED))))
-    assert_verdicts(shop, 'slack', (200, {'ok': False}, SUCCESS), output='response')
+    assert_verdicts(shop, 'slack', (200, {'ok': False}, DOUBTED), output='response')
     assert_verdicts(
         shop, 'aws', (400, {'__type': 'com.amazon#TooManyRequestsException'}, THROTTLED),
         (400, '', {'x-amzn-ErrorType': 'ThrottlingException:http://a.test/'}, THROTTLED),
@@ -151,24 +153,60 @@ def case_slack_and_aws_have_built_in_expressions(test):
 
 
 @pytest.mark.shared
-def case_error_if_warns_when_it_skips_a_list(test):
-    shop = replying(test, {'crm': {'errorIf': '.success == false'}, 'off': {'errorIf': False}})
+def case_error_if_covers_every_form_of_response(test):
+    StoredFiles(test)
+    shop = replying(test, {'crm': {'errorIf': '.errors[]? # a comment'}, 'off': {'errorIf': False},
+                           'soap': {'errorIf': '.Envelope.Fault'}})
+    good, bad = {'errors': []}, {'errors': [None, 7]}
 
-    for name, count in (('crm', 1), ('crm', 1), ('off', 0)):
-        assert_verdicts(shop, name, (200, [{'success': False}], SUCCESS))
-        assert len(warnings_of(shop)) == count
-    assert len(re.findall('level=warn .*answered with a list', shop.connector.log())) == 1
+    for output in ('content', 'response', 'raw', 'file'):
+        assert_verdicts(shop, 'crm', (200, bad, DOUBTED), (200, good, SUCCESS),
+                        (200, json.dumps(bad), {'Content-Type': 'text/plain'}, DOUBTED),
+                        (200, [good, bad], DOUBTED), (200, [good, 7, None], SUCCESS),
+                        (200, [], SUCCESS), (200, 'errors', SUCCESS), (429, bad, THROTTLED),
+                        output=output)
+        assert not warnings_of(shop)
+    assert_verdicts(shop, 'crm', (200, [good] * 10_000, SUCCESS))
+    assert_verdicts(shop, 'off', (200, bad, SUCCESS), (200, [{'ok': False}], SUCCESS))
+
+    envelope = '<s:Envelope xmlns:s="urn:a">%s</s:Envelope>'
+    assert_verdicts(shop, 'soap', (200, envelope % '<s:Fault>no</s:Fault>', DOUBTED),
+                    (200, envelope % '<s:Body/>', SUCCESS), output='xml', localNames=True)
 
 
 @pytest.mark.shared
-def case_error_if_warns_when_the_output_hides_a_failure(test):
-    shop = replying(test, {'crm': {'errorIf': '.errors[]'}, 'off': {'errorIf': False}})
+def case_no_result_repeats_a_secret(test):
+    StoredFiles(test)
+    user = 'ann@example.com'
+    test.environment.update(PAWL_SECRET_KEY=SECRET, PAWL_SECRET_PIN='12345678', PAWL_SECRET_LOGIN=(
+        json.dumps({'username': user, 'password': SECRET})))
+    stub = serve(test, {'/echo': echo, '/pin': lambda _: (200, {}, {'pin': 12345678, 'by': user})})
+    shop = connect(test, {}, '--allow', '127.0.0.1', types=('http', 'shell'))
+    use = {'secrets': ['key', 'pin', 'login']}
 
-    for output in ('response', 'raw'):
-        for name, body, count in (('crm', {'errors': [7]}, 1), ('crm', {'errors': []}, 0),
-                                  ('crm', {}, 0), ('off', {'errors': [7]}, 0)):
-            assert_verdicts(shop, name, (200, body, SUCCESS), output=output)
-            assert ['an error in the body' in each for each in warnings_of(shop)] == [True] * count
+    def put(path='/echo', authentication=None, **more):
+        login = {'authentication': authentication} if authentication else {}
+        return only(http('put', {'uri': stub.at(path), **login}, **more))
+
+    keyed = {'body': 'key=${ $secrets.key }'}
+    assert shop.result(put(**keyed), use=use)['body'] == 'key=***'
+    assert 'repeats a secret' in warnings_of(shop)[0]
+    assert b'key=***' in base64.b64decode(shop.result(put(output='raw', **keyed), use=use))
+    assert 'not stored as a file' in shop.error(put(output='file', **keyed), use=use)['detail']
+    assert stub.asked[0].body == f'key={SECRET}'
+
+    basic = {'basic': {'use': 'login'}}
+    assert shop.result(put(authentication=basic), use=use)['headers']['authorization'].startswith(
+        'Basic ***')
+    assert shop.result(put('/pin', basic, body='${ $secrets.pin }'), use=use) == {
+        'pin': '***', 'by': user}
+    assert shop.result(only({'run': {'shell': {'command': 'printf "a $KEY"', 'environment': {
+        'KEY': '${ $secrets.key }'}}}}), use=use) == 'a ***'
+
+    # A session's token is data, which the next step needs.
+    session = shop.result(put(authentication={'bearer': {'token': '${ .token }'}}),
+                          {'token': 'session-0123456789'})
+    assert session['headers']['authorization'] == 'Bearer session-0123456789'
 
 
 @pytest.mark.shared

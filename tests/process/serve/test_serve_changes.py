@@ -81,7 +81,7 @@ def test_a_shutdown_ends_the_steps_of_a_replaced_connector(test):
     [machine] = Site(test, namespaces={'shop': shop}).start()
     home = machine.data / 'parts/scripts-shop'
     machine.deploy('shop', 'job', {'run': {'shell': {
-        'command': 'trap "touch ended; exit 1" TERM; touch started; sleep 600 & wait'}}})
+        'command': 'cd; trap "touch ended; exit 1" TERM; touch started; sleep 600 & wait'}}})
     machine.pawl('-n', 'shop', 'wf', 'start', 'job')
     wait_until('the script', (home / 'started').exists)
 

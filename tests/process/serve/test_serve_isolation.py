@@ -121,7 +121,8 @@ def test_a_script_changes_modes_only_in_its_directory(test: Any) -> None:
 
 @needs_landlock
 def test_scripts_end_with_their_connector(test: Any) -> None:
-    machine = start_shell(test, 'mkdir once && { sleep 600 & touch $!.pid; wait; }')
+    machine = start_shell(test, 'mkdir once && { sleep 600 & touch $!.pid; wait; }',
+                          {'directory': 'shared'})
     [file] = wait_until('the script', lambda: list(machine.data.glob('parts/scripts-shop/*.pid')))
     process = pidfd_open(int(file.stem))
     test.defer(lambda: os.close(process))
@@ -135,10 +136,19 @@ def test_the_directory_of_an_attempt_is_removed(test: Any) -> None:
     left.mkdir(0o700, parents=True)
     machine = start_shell(test, """
         echo kept >"$HOME/kept"; ln -s "$HOME" link; mkdir -p a/b; touch a/b/file; chmod 0 a/b a
-        test "$TMPDIR" = "$PWD" && pwd""", {'directory': 'attempt'})
+        test "$TMPDIR" = "$PWD" && pwd""")
     assert Path(machine.result('shop', 'job').strip()).parent == left.parent
     wait_until('the removal', lambda: not list(left.parent.iterdir()))
     assert (left.parents[1] / 'kept').read_text() == 'kept\n'
+
+    home = left.parents[1]
+    machine.deploy('shop', 'left', {'run': {'await': False, 'shell': {
+        'command': 'touch letter; until test -e "$HOME/go"; do sleep 0.2; done'}}})
+    for _ in range(2):
+        machine.pawl('-n', 'shop', 'wf', 'start', 'left', '--wait')
+    wait_until('two letters', lambda: len(list(home.glob('.pawl-background/*/letter'))) == 2)
+    (home / 'go').touch()
+    wait_until('their removal', lambda: not list(home.glob('.pawl-background/*')))
 
 
 def start_with_mount(test: Any, machine: Machine, mount: str) -> None:
@@ -159,7 +169,8 @@ def run_shell(machine: Machine, name: str, command: str) -> Any:
 
 @needs_landlock
 def test_scripts_leave_the_reserve_of_the_node(test: Any) -> None:
-    [machine] = Site(test, namespaces={'shop': {'scripts': True, 'connect': False}}).machines
+    shop = {'scripts': {'directory': 'shared'}, 'connect': False}
+    [machine] = Site(test, namespaces={'shop': shop}).machines
     folder = machine.data / 'parts/scripts-shop'
     folder.mkdir(parents=True)
     start_with_mount(test, machine, f'mount -t tmpfs -o size=200m disk {folder}')
@@ -180,7 +191,7 @@ def test_a_replaced_system_file_interrupts_no_script(test: Any) -> None:
     start_with_mount(test, machine, f'mount --bind {etc} /etc')
     before, home = machine.pids(), machine.data / 'parts/scripts-shop'
     machine.deploy('shop', 'left', {'run': {'await': False, 'shell': {
-        'command': 'until test -e go; do sleep 0.2; done; touch done'}}})
+        'command': 'cd; until test -e go; do sleep 0.2; done; touch done'}}})
     machine.pawl('-n', 'shop', 'wf', 'start', 'left', '--wait')
 
     os.replace(test.write('new', 'renamed:x:0:0::/:/bin/sh\n'), etc / 'passwd')

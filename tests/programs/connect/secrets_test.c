@@ -20,7 +20,7 @@ static char *filled(const char *arguments, enum pawl_error *error_out, struct pa
     struct masks masks = {0};
     struct bytes whole;
     assert_int_equal(json_read(bytes_string(arguments), NULL, &value, diag), PAWL_OK);
-    *error_out = secrets_fill(NULL, NULL, buffer_bytes(&value), &arena, &whole, &masks, diag);
+    *error_out = secrets_fill(NULL, NULL, buffer_bytes(&value), &arena, &whole, &masks, NULL, diag);
     if (*error_out == PAWL_OK) {
         assert_int_equal(value_check(whole, NULL, diag), PAWL_OK);
         json_write(whole, JSON_COMPACT, &json);
