@@ -118,6 +118,17 @@ def test_dev_starts_no_workers_and_publishes_only_on_loopback(laptop):
     assert int(port) > 0 and f'--publish=127.0.0.1:{port}:{port}' in options
 
 
+def test_dev_gets_the_secrets_and_the_port_for_webhooks(laptop):
+    options, _ = laptop.passed('dev', PAWL_SECRET_STOCK_KEY='hunter2', OTHER='a')
+    assert '--env=PAWL_SECRET_STOCK_KEY' in options
+    assert 'hunter2' not in str(options) and 'OTHER' not in str(options)
+
+    for text in ('ports: { http: 1, webhooks: 5000 }', '{"ports": {"webhooks": 5000}}',
+                 '# webhooks: 1\nports:\n  webhooks: 5000 # free\nwebhooks: { url: a }\n'):
+        (laptop.folder / 'pawl.yaml').write_text(text)
+        assert laptop.values('publish', 'dev', 'pawl.yaml')[1:] == ['127.0.0.1:5000:5000']
+
+
 def test_it_says_what_it_cannot_do(laptop):
     laptop.fails(2, 'docker exec pawl-dev-4780 pawl wf', '-n', 'dev', 'wf', 'ls')
     laptop.fails(2, 'cannot run pawl def deploy', 'def', 'deploy', 'a.yaml')

@@ -5,6 +5,7 @@ import uuid
 from pathlib import Path
 from typing import Any
 
+import pytest
 import yaml
 from cluster import ROOT, Test
 from gateway import Gateway, Response
@@ -72,7 +73,7 @@ def test_entra_id(test: Test) -> None:
     entra = Vendor(test, 'entra')
     groups = [*(str(uuid.uuid4()) for _ in range(199)), 'FINANCE_GROUP_ID']
     ada = {'preferred_username': 'Ada@corp.example', 'aio': 'x' * 1000}
-    approver = 'sso:Ada@corp.example shop/work finance'
+    approver = 'sso:a shop/work finance'
     assert entra.log_in('a', groups=groups, **ada) == approver
     assert entra.log_out() == HOME
     expect(entra.gateway.get('/v1/whoami', token=entra.id_token), 401, 'send an access token')
@@ -98,7 +99,7 @@ def test_okta(test: Test) -> None:
     assert okta.log_in('00u1', **thin) == 'sso-unavailable'
     okta.resource = 200, {'sub': '00u1', 'groups': ['Everyone', 'finance']}
     assert okta.log_in('00u2', **thin) == 'sso-failed'
-    assert okta.log_in('00u1', **thin) == 'sso:ada@corp.example shop/work finance'
+    assert okta.log_in('00u1', **thin) == 'sso:00u1 shop/work finance'
     access = {'aud': 'api://default', 'cid': '0oa1', 'scp': ['workflows.start']}
     assert identity(okta.call('0oa1', **access)) == 'sso:0oa1 shop/start'
     expect(okta.call('ada@corp.example', uid='00u1', **access), 403, 'no name')
@@ -110,10 +111,8 @@ def test_auth0(test: Test) -> None:
     auth0 = Vendor(test, 'auth0')
     api = 'https://pawl.example.com/v1'
     ada = {'email': 'ada@corp.example', 'https://pawl.example.com/roles': ['finance']}
-    assert auth0.log_in('auth0|1', email_verified=False, **ada) == 'sso-denied'
     assert auth0.log_in('auth0|1', email_verified=True, aud=api, **ada) == 'sso-failed'
-    assert auth0.log_in('auth0|1', email_verified=True, **ada) == (
-        'sso:ada@corp.example shop/work finance')
+    assert auth0.log_in('auth0|1', email_verified=True, **ada) == 'sso:auth0|1 shop/work finance'
     name, cookie = next(each for each in auth0.browser.cookies.items() if '_logout' in each[0])
     damaged = auth0.gateway.get('/v1/sso/logout', token=None,
                                 headers={'Cookie': f'{name}={cookie.value[4:]}'})
@@ -123,3 +122,24 @@ def test_auth0(test: Test) -> None:
         'sso:erp@clients shop/start')
     expect(auth0.call('erp@clients', aud=api, scope='restart:workflows'), 403)
     expect(auth0.call('erp@clients', scope='start:workflows'), 401, 'audience')
+
+
+@pytest.mark.parametrize('page', ['access.md', 'production.md'])
+def test_a_guide_trusts_neither_a_stranger_nor_a_user_name(test: Test, page: str) -> None:
+    blocks = re.findall(r'```yaml\n(.*?)```', Path(ROOT, 'docs/operating', page).read_text(), re.S)
+    settings = yaml.safe_load(next(block for block in blocks if 'issuers:' in block))
+    [issuer] = settings.get('sso', settings)['issuers']
+    del issuer['login']
+    provider = Provider(test)
+    provider.start()
+    test.cluster(1).form()
+    sso = Sso(test, [{**issuer, 'url': provider.url}]).start().wait_ready()
+    gateway = Gateway(test, *sso.gateway_options).start()
+
+    def whoami(subject: str, **claims: object) -> Response:
+        token = provider.token(subject, preferred_username='ada', **claims)
+        return gateway.get('/v1/whoami', token=token)
+
+    expect(whoami('stranger', groups=[]), 403)
+    first, second = (identity(whoami(subject, groups=['finance'])) for subject in '12')
+    assert first != second and 'read' not in first

@@ -7,7 +7,7 @@
 issuers:
   - url: https://example.eu.auth0.com/ # with the final slash
     audience: https://pawl.example.com/v1
-    name: 'sso:${ if .sub | endswith("@clients") then .sub else .email end }'
+    name: 'sso:${ .sub }'
     groups: ${ .["https://pawl.example.com/roles"] }
     login:
       label: Auth0

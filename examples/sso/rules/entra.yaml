@@ -7,7 +7,7 @@
 issuers:
   - url: https://login.microsoftonline.com/TENANT_ID/v2.0
     audience: CLIENT_ID
-    name: 'sso:${ .preferred_username // .sub }'
+    name: 'sso:${ .sub }'
     # Tokens have the object IDs of groups. This maps them to the names that definitions use.
     groups: '${ [ { "FINANCE_GROUP_ID": "finance" }[.groups[]?] ] }'
     login:

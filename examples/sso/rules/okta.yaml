@@ -8,7 +8,7 @@ issuers:
     audience: api://default
     # The access token of a person has `uid`, and may have another `sub` than the login. It gets no
     # name, because the person would otherwise have two identities.
-    name: 'sso:${ select(.uid == null) | .preferred_username // .cid }'
+    name: 'sso:${ select(.uid == null) | .sub }'
     groups: ${ .groups }
     login:
       label: Okta

@@ -24,7 +24,7 @@
                 "  issuers:\n"                                                                     \
                 "    - url: https://login.example.com/realms/shop\n"                               \
                 "      audience: pawl\n"                                                           \
-                "      name: 'sso:${ .preferred_username }'\n"                                     \
+                "      name: 'sso:${ .sub }'\n"                                                    \
                 "      groups: ${ .groups }\n"                                                     \
                 "      login: { redirectUrl: 'https://pawl.example.com/v1/sso/callback' }\n"       \
                 "      rules:\n"                                                                   \

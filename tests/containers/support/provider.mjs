@@ -17,7 +17,10 @@ const provider = new Provider('https://login.example', {
     },
   ],
   claims: { openid: ['sub', 'groups'] },
-  findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ sub, groups: ['finance'] }) }),
+  findAccount: (_, sub) => ({
+    accountId: sub,
+    claims: () => ({ sub, groups: ['finance', 'support'] }),
+  }),
 });
 const tls = { cert: read('cert.pem'), key: read('key.pem') };
 createServer(tls, provider.callback()).listen(443, address);
