@@ -429,6 +429,19 @@ static void test_only_a_fork_has_no_duration(void **state)
     EXPECT("runs.duration.meanMs", "30");
 }
 
+static void test_a_delay_is_no_part_of_the_duration(void **state)
+{
+    char time[25], members[128];
+    (void)state;
+    time_format((EPOCH_MS + MINUTE_MS) * 1000, time);
+    snprintf(members, sizeof members, V1 ",\"startAt\":\"%s\"", time);
+
+    event(0, 0, "workflow-started", V1);
+    event(0, MINUTE_MS + 30, "workflow-completed", members);
+    fold_and_ask();
+    EXPECT("runs.duration.meanMs", "30");
+}
+
 static void country_start(uint64_t run, const char *json)
 {
     char members[512];
@@ -529,6 +542,7 @@ int main(void)
         cmocka_unit_test_teardown(test_a_retried_step_that_times_out_counts_and_a_move_does_not,
                                   teardown),
         cmocka_unit_test_teardown(test_only_a_fork_has_no_duration, teardown),
+        cmocka_unit_test_teardown(test_a_delay_is_no_part_of_the_duration, teardown),
         cmocka_unit_test_teardown(test_a_value_has_up_to_256_bytes_and_numbers_add_up, teardown),
         cmocka_unit_test_teardown(test_a_definition_has_64_attribute_names, teardown),
         cmocka_unit_test_teardown(test_nothing_is_deleted_early, teardown),
