@@ -13,7 +13,7 @@
 /* Fails if pawl serve has seen the parent of `folder` on a mount that is now missing. */
 MUST_USE enum pawl_error place_check_mount(const char *folder, struct pawl_diag *diag);
 /* pawl serve notes `archive.to` in its data directory, for the deletions on its machine. NULL
- * stands for no archive. A failure only makes them report an archive that they have not searched. */
+ * stands for no archive. A failure only makes them report an archive that they did not search. */
 void place_note(const char *data, const char *archive);
 bool place_find(const char *data, char archive_out[PATH_MAX]);
 /* Creates the folder unless it exists. */

@@ -109,7 +109,9 @@ static void test_a_rule_keeps_failed_runs_longer_but_prevents_no_erasure(void **
                      PAWL_OK);
     assert_int_equal(expire_after_s(1000000), 0);
     assert_string_equal(stored(), "\"kept\"");
-    assert_int_equal(retention_set(10, 0), PAWL_OK);
+    assert_int_equal(retention_set(10, 0), PAWL_OK); /* keeps the period of failed runs */
+    assert_int_equal(expire_after_s(0), 0);
+    assert_int_equal(retention_set(10, 10), PAWL_OK);
     assert_int_equal(expire_after_s(0), 1);
     assert_null(world_first(&driven, TABLE_INSTANCE));
 }
