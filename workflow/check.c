@@ -244,7 +244,7 @@ static bool is_behind_child(const struct check *check, const struct token_row *r
 /* An open run has a timer that ends its wait for the oldest stopping child. */
 static void check_stopping(struct check *check, bool is_open)
 {
-    const struct stopping *stopping = &check->row.stopping;
+    const struct child_stop *stopping = &check->row.stopping;
     const struct stopping_child *children = stopping->children.elements;
     assert((stopping->timer != 0) == (is_open && stopping->children.count > 0));
     assert(stopping->due_us == (stopping->timer != 0 ? children[0].due_us : 0));

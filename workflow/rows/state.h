@@ -368,7 +368,7 @@ struct stopping_child {
     bool is_named;      /* that function has chosen its workflow ID */
 };
 
-struct stopping {
+struct child_stop {
     struct list children; /* struct stopping_child, the oldest first */
     uint64_t due_us;      /* of the timer for the first one; a finished run has no timer */
     uint32_t timer;
@@ -528,7 +528,7 @@ struct run_row {
     bool is_cancel_deferred;    /* with `is_held`; see run/execute/deferred_cancel.h */
     bool is_cancel_kept;        /* see run/cancels/kept_cancel.h */
     bool is_stop_awaited;       /* its parent lists it as stopping */
-    struct stopping stopping;   /* from cluster version 17 on, like those two */
+    struct child_stop stopping; /* from cluster version 17 on, like those two */
     uint32_t question_incident; /* of a deferred cancel, outside any branch; 0: none */
     uint32_t question_undo;     /* the pending commit about which that incident asks */
     bool is_question_attended;  /* like `is_attended` of a token */

@@ -21,6 +21,8 @@ export const DETAIL = {
   TIMER_BREAKER: 'breaker-open',
   TIMER_DRAIN: 'drain',
   TIMER_WAKE: 'wake',
+  TIMER_CHILD_STOP: 'child-stop',
+  COMPENSATION_KEPT: 'compensation kept',
   DRAIN_CANCEL: 'cancel',
   DRAIN_FAILURE: 'failure',
   DRAIN_CATCH: 'catch',

@@ -34,15 +34,15 @@ struct remote_worker {
     bool is_awake;
     struct client_session *session;
     struct caller caller;
-    uint64_t since_us;     /* monotonic: the first poll that this leader saw */
-    uint64_t due_us;       /* monotonic: the worker is woken then */
-    uint64_t sequence;     /* of the newest poll */
+    uint64_t since_us;       /* monotonic: the first poll that this leader saw */
+    uint64_t due_us;         /* monotonic: the worker is woken then */
+    uint64_t sequence;       /* of the newest poll */
     uint64_t admitted_count; /* of its polls */
-    uint64_t sent_index;   /* this leader has sent no fence with a higher index */
-    struct buffer offer;   /* a struct msg_attach with the newest poll's types and slots */
-    bool is_offer_changed; /* since it was last put in force */
-    struct fences *held;   /* as the newest poll lists them */
-    struct fences *told;   /* listed as revoked in the last response; may be NULL */
+    uint64_t sent_index;     /* this leader has sent no fence with a higher index */
+    struct buffer offer;     /* a struct msg_attach with the newest poll's types and slots */
+    bool is_offer_changed;   /* since it was last put in force */
+    struct fences *held;     /* as the newest poll lists them */
+    struct fences *told;     /* listed as revoked in the last response; may be NULL */
     struct {
         struct msg_fence *at;
         size_t count, capacity;

@@ -35,7 +35,7 @@ struct client_session {
         size_t count, capacity;
         bool keep_places; /* some of them may, in a limit or a queue */
         bool have_ended;  /* the worker may have let go of such a one; leases.c finds out */
-    } withdrawn; /* withdrawn.c: ended without a report, and may still run there */
+    } withdrawn;          /* withdrawn.c: ended without a report, and may still run there */
     struct undelivered {
         enum pawl_error error; /* PAWL_OK: there is none */
         struct id128 run;

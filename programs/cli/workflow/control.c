@@ -85,6 +85,23 @@ static void discarded_print(struct bytes answer, const char *key, const char *no
         printf("%lld %s%s discarded\n", count, noun, count == 1 ? " is" : "s are");
 }
 
+static void version_effects_print(struct bytes answer)
+{
+    if (value_map_is_true(answer, BYTES_LITERAL("dataUnchecked")))
+        puts("its data was not checked against that version, because the check is too complex");
+    const struct bytes batch = value_map_string(answer, BYTES_LITERAL("batch"));
+    if (batch.size > 0)
+        printf("the batch %.*s continues the other runs of its version that have stopped there\n",
+               (int)batch.size, (const char *)batch.data);
+    if (number_of(answer, "renewedCompensations") > 0)
+        printf("%lld pending compensation(s) get the arguments of that version\n",
+               (long long)number_of(answer, "renewedCompensations"));
+    if (number_of(answer, "outdatedCompensations") > 0)
+        printf("%lld pending compensation(s) keep their old arguments; to change them, repeat the "
+               "command with --renew-compensations\n",
+               (long long)number_of(answer, "outdatedCompensations"));
+}
+
 /* What has become of it, in a sentence. */
 static void result_print(struct bytes answer, bool is_cancel, const char *hint)
 {
@@ -132,19 +149,7 @@ static void result_print(struct bytes answer, bool is_cancel, const char *hint)
     else if (value_map_is_true(answer, BYTES_LITERAL("committed")))
         puts(
             "the cancel is too late for the work that it has committed, but compensates any other");
-    if (value_map_is_true(answer, BYTES_LITERAL("dataUnchecked")))
-        puts("its data was not checked against that version, because the check is too complex");
-    const struct bytes batch = value_map_string(answer, BYTES_LITERAL("batch"));
-    if (batch.size > 0)
-        printf("the batch %.*s continues the other runs of its version that have stopped there\n",
-               (int)batch.size, (const char *)batch.data);
-    if (number_of(answer, "renewedCompensations") > 0)
-        printf("%lld pending compensation(s) get the arguments of that version\n",
-               (long long)number_of(answer, "renewedCompensations"));
-    if (number_of(answer, "outdatedCompensations") > 0)
-        printf("%lld pending compensation(s) keep their old arguments; to change them, repeat the "
-               "command with --renew-compensations\n",
-               (long long)number_of(answer, "outdatedCompensations"));
+    version_effects_print(answer);
     consequences_print(answer);
     children_print(answer);
     discarded_print(answer, "discardedSignals", "unconsumed signal");

@@ -130,6 +130,9 @@ type ControlResult struct {
 	// or if a run could not be read.
 	Files []string     `json:"files,omitempty"`
 	Input *ValueChange `json:"input,omitempty"`
+	// The cancel is too late for this run of a function, or may turn out to be. The run then goes
+	// forward, and ends as cancelled instead of continuing as a new one.
+	Kept bool `json:"kept,omitempty"`
 	// In a dry run of a cancel, the run's completed writes that nothing reverses.
 	LastingWork []LastingWork `json:"lastingWork,omitempty"`
 	// Only a part of the history was searched.
@@ -585,6 +588,8 @@ const (
 	HistoryEventTypeDrainStarted              HistoryEventType = "drain-started"
 	HistoryEventTypeTurnAccepted              HistoryEventType = "turn-accepted"
 	HistoryEventTypeSignalRejected            HistoryEventType = "signal-rejected"
+	HistoryEventTypeChildStopped              HistoryEventType = "child-stopped"
+	HistoryEventTypeContinuationDropped       HistoryEventType = "continuation-dropped"
 )
 
 // HumanTask is a schema of the HTTP API.
@@ -1282,6 +1287,8 @@ type Workflow struct {
 	Attributes        Attributes `json:"attributes,omitempty"`
 	// The W3C baggage with which the run was started.
 	Baggage string `json:"baggage,omitempty"`
+	// A cancel has come too late, and ends the workflow at its next continuation.
+	CancelKept bool `json:"cancelKept,omitempty"`
 	// A commit has made work of the run or of a finished child final, so a cancel does not reverse
 	// that work.
 	Committed bool `json:"committed,omitempty"`

@@ -36,10 +36,10 @@ struct world {
     bool keeps_headers_whole;        /* likewise; false from the beginning */
     bool tracks_revoked_steps;       /* likewise */
     uint64_t uncommitted_us, late_from_us, late_until_us; /* likewise; 0 from the beginning */
-    bool misses_rows;                /* see 2; true from the beginning */
-    bool is_checked_inside;          /* see 3; true from the beginning */
-    uint32_t missed;                 /* of 16 reads; while a decision is made with misses */
-    struct world_handout *handouts;  /* every one ever made */
+    bool misses_rows;                                     /* see 2; true from the beginning */
+    bool is_checked_inside;                               /* see 3; true from the beginning */
+    uint32_t missed;                /* of 16 reads; while a decision is made with misses */
+    struct world_handout *handouts; /* every one ever made */
     size_t handout_count, handout_capacity;
     struct arena lasting; /* the texts of hand-outs */
     struct arena arena;   /* of the last decision */

@@ -224,7 +224,7 @@ static bool is_running(const struct run *run, const struct pending_undo *pending
 
 /* Discards the compensation, or confirms it, and completes the history event. */
 static enum pawl_error compensation_decide(struct decide *decide, struct run *run,
-                                           const struct child_stop *stop,
+                                           const struct stopped_child *stop,
                                            struct pending_undo *pending,
                                            struct journal_event *event)
 {
@@ -252,7 +252,7 @@ static enum pawl_error compensation_decide(struct decide *decide, struct run *ru
 }
 
 enum pawl_error wf_stop_record(struct decide *decide, struct run *run,
-                               const struct child_stop *stop)
+                               const struct stopped_child *stop)
 {
     struct journal_event event = {
         .kind = EV_CHILD_STOPPED, .session = stop->child, .has_committed = stop->has_committed};
@@ -267,7 +267,7 @@ enum pawl_error wf_stop_record(struct decide *decide, struct run *run,
 
 static enum pawl_error timer_clear(struct decide *decide, struct run *run)
 {
-    struct stopping *stopping = &run->row.stopping;
+    struct child_stop *stopping = &run->row.stopping;
     TRY(wf_timer_clear(decide, run, &stopping->due_us, &stopping->timer));
     stopping->due_us = 0; /* also if the timer has just fired */
     return PAWL_OK;
@@ -316,7 +316,7 @@ void wf_stopping_release(const struct run *run)
 
 enum pawl_error wf_stopping_timer_update(struct decide *decide, struct run *run)
 {
-    struct stopping *stopping = &run->row.stopping;
+    struct child_stop *stopping = &run->row.stopping;
     const uint64_t due_us = count_of(run) > 0 ? children_of(run)[0].due_us : 0;
     if (run->tokens == nullptr || due_us == stopping->due_us)
         return PAWL_OK;

@@ -42,13 +42,13 @@ bool wf_stopping_has_named(const struct run *run);
 bool wf_stop_is_expected(const struct run *run, struct id128 child);
 
 /* What a child has left when it has stopped. */
-struct child_stop {
+struct stopped_child {
     struct id128 child;
     bool needs_compensation, has_committed;
 };
 
 MUST_USE enum pawl_error wf_stop_record(struct decide *decide, struct run *run,
-                                        const struct child_stop *stop);
+                                        const struct stopped_child *stop);
 /* Stops waiting for a child, because it has reported to a step. */
 void wf_stopping_remove(struct run *run, struct id128 child);
 /* Stops waiting for the children whose time is over. */

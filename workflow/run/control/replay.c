@@ -196,9 +196,9 @@ static enum pawl_error report_again(struct replay *replay, const struct lived *l
 
 static enum pawl_error stop_again(struct replay *replay, const struct journal_event *event)
 {
-    const struct child_stop stop = {.child = event->session,
-                                    .needs_compensation = event->detail.size > 0,
-                                    .has_committed = event->has_committed};
+    const struct stopped_child stop = {.child = event->session,
+                                       .needs_compensation = event->detail.size > 0,
+                                       .has_committed = event->has_committed};
     replay->command = (struct command){.kind = CMD_TIMER_FIRE};
     TRY(wf_stop_record(replay->decide, replay->run, &stop));
     return wf_advance(replay->decide, replay->run);

@@ -583,7 +583,7 @@ static enum pawl_error token_advance(struct decide *decide, struct run *run, str
 
 enum pawl_error wf_advance(struct decide *decide, struct run *run)
 {
-    const struct stopping *stopping = &run->row.stopping;
+    const struct child_stop *stopping = &run->row.stopping;
     if (stopping->due_us != 0)
         wf_stopping_release(run);
 

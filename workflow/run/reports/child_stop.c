@@ -11,7 +11,7 @@
 #include "workflow/run/state/retention.h"
 
 /* A child that has never started has left nothing. Nobody knows that of a deleted one. */
-static enum pawl_error missing_judge(struct decide *decide, struct child_stop *stop)
+static enum pawl_error missing_judge(struct decide *decide, struct stopped_child *stop)
 {
     struct request_row request;
     const enum pawl_error error =
@@ -55,7 +55,7 @@ static bool is_still_wanted(const struct run *run, struct id128 child)
 
 /* A child has compensations left only if it had finished before the cancel arrived. */
 static enum pawl_error child_judge(struct decide *decide, struct run *run, struct id128 id,
-                                   const struct run_row *child, struct child_stop *stop)
+                                   const struct run_row *child, struct stopped_child *stop)
 {
     const uint32_t number = wf_undo_of_child(run, stop->child);
     bool has_work = child->undos.count > 0;
@@ -80,7 +80,7 @@ enum pawl_error wf_child_stop(struct decide *decide, const struct errand *errand
         return PAWL_OK;
     TRY(wf_run_define(decide, &run));
 
-    struct child_stop stop = {.child = errand->child};
+    struct stopped_child stop = {.child = errand->child};
     struct run_row child;
     struct id128 id;
     error = find_child(&decide->changes, run.id, errand->child, &id, &child);

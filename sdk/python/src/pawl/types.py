@@ -88,6 +88,7 @@ class ControlResult(TypedDict):
     dataUnchecked: NotRequired[bool]
     draining: NotRequired[int]
     committed: NotRequired[bool]
+    kept: NotRequired[bool]
     unknownOutcomes: NotRequired[int]
     warning: NotRequired[SetWarning]
     batch: NotRequired[str]
@@ -275,7 +276,7 @@ HistoryEventType = Literal[
     "incident-resolved", "operator-request", "listen-started", "event-received",
     "event-consumed", "event-dropped", "event-emitted", "start-rejected",
     "definition-deployed", "clock-jumped", "reply-sent", "event-forwarded", "drain-started",
-    "turn-accepted", "signal-rejected",
+    "turn-accepted", "signal-rejected", "child-stopped", "continuation-dropped",
 ]
 
 
@@ -592,6 +593,7 @@ class Workflow(TypedDict):
     nextRun: NotRequired[str]
     continuedAs: NotRequired[str]
     committed: NotRequired[bool]
+    cancelKept: NotRequired[bool]
     baggage: NotRequired[str]
     acceptedArguments: NotRequired[list[str]]
     state: NotRequired[Any]

@@ -44,7 +44,8 @@ public final class Api {
       @Nullable Long renewedCompensations, @Nullable Long outdatedCompensations, boolean committed,
       @Nullable Long noteCount, @Nullable List<Consequence> consequences,
       @Nullable List<OutdatedStep> outdatedSteps, @Nullable List<String> files,
-      @Nullable List<LastingWork> lastingWork, boolean lastingWorkPartial, @Nullable String batch) {
+      @Nullable List<LastingWork> lastingWork, boolean lastingWorkPartial, boolean kept,
+      @Nullable String batch) {
     /** Sets the components of later releases to null or false. */
     public ControlResult(String workflowId, String run, String status, long pendingCompensations,
         @Nullable Instant timeoutAt, @Nullable Long affectedChildren,
@@ -55,7 +56,7 @@ public final class Api {
       this(workflowId, run, status, pendingCompensations, timeoutAt, affectedChildren,
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
           variables, input, tasks, null, null, null, false, null, null, null, null, null, null,
-          false, null, null, null, null, null, false, null);
+          false, null, null, null, null, null, false, false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -71,7 +72,7 @@ public final class Api {
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
           dataUnchecked, draining, unknownOutcomes, null, null, null, null, false, null, null, null,
-          null, null, false, null);
+          null, null, false, false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -90,7 +91,7 @@ public final class Api {
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
           dataUnchecked, draining, unknownOutcomes, unsettledChildCount, warning,
           renewedCompensations, outdatedCompensations, false, null, null, null, null, null, false,
-          null);
+          false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -111,7 +112,7 @@ public final class Api {
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
           dataUnchecked, draining, unknownOutcomes, unsettledChildCount, warning,
           renewedCompensations, outdatedCompensations, committed, noteCount, consequences,
-          outdatedSteps, files, null, false, null);
+          outdatedSteps, files, null, false, false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -133,7 +134,7 @@ public final class Api {
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
           dataUnchecked, draining, unknownOutcomes, unsettledChildCount, warning,
           renewedCompensations, outdatedCompensations, committed, noteCount, consequences,
-          outdatedSteps, files, lastingWork, lastingWorkPartial, null);
+          outdatedSteps, files, lastingWork, lastingWorkPartial, false, null);
     }
   }
 
@@ -715,8 +716,8 @@ public final class Api {
       @Nullable Long unknownOutcomes, @Nullable List<UnknownStep> unknownSteps,
       @Nullable String continuedAs, @Nullable Object state, @Nullable RequestDetails request,
       @Nullable Long oversizedState, boolean committed, @Nullable String baggage,
-      @Nullable List<String> acceptedArguments, @Nullable Long noteCount,
-      @Nullable Instant startAt) {
+      @Nullable List<String> acceptedArguments, @Nullable Long noteCount, @Nullable Instant startAt,
+      boolean cancelKept) {
     /** Sets the components of later releases to null or false. */
     public Workflow(String namespace, String workflowId, String run, String definition,
         String version, String status, Instant startedAt, @Nullable Instant finishedAt,
@@ -732,7 +733,7 @@ public final class Api {
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
           incidents, omitted, null, null, null, null, null, null, null, false, null, null, null,
-          null);
+          null, false);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -751,7 +752,7 @@ public final class Api {
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
           incidents, omitted, loops, unknownOutcomes, unknownSteps, null, null, null, null, false,
-          null, null, null, null);
+          null, null, null, null, false);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -771,7 +772,7 @@ public final class Api {
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
           incidents, omitted, loops, unknownOutcomes, unknownSteps, continuedAs, state, request,
-          null, false, null, null, null, null);
+          null, false, null, null, null, null, false);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -792,7 +793,7 @@ public final class Api {
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
           incidents, omitted, loops, unknownOutcomes, unknownSteps, continuedAs, state, request,
-          oversizedState, false, null, null, null, null);
+          oversizedState, false, null, null, null, null, false);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -814,7 +815,7 @@ public final class Api {
           attributes, parentRun, queuedBehind, nextRun, priority, position, dueAt, positions, input,
           output, error, variables, variablesOmitted, pendingEvents, steps, compensations,
           incidents, omitted, loops, unknownOutcomes, unknownSteps, continuedAs, state, request,
-          oversizedState, committed, baggage, acceptedArguments, noteCount, null);
+          oversizedState, committed, baggage, acceptedArguments, noteCount, null, false);
     }
   }
 
