@@ -232,6 +232,25 @@ static void a_child_that_returns_early_passes_the_wait_on(void **state)
     SHOWS("middle", ".status", "'completed'");
 }
 
+static void a_recalled_child_waits_for_its_own_child_again(void **state)
+{
+    (void)state;
+    turn("w", START COMMAND("'child', 'id': 1, 'workflow': 'fn', 'workflowId': 'middle'"), "");
+    turn("middle", START CHILD(1, "") WORK(2, UNDOABLE), "");
+    carry("middle", 2, RESULT(2) CANCEL(1) RETURN(0));
+    SHOWS("middle", ".status", "'completed'");
+
+    turn("w", RESULT(1) COMMAND("'compensate', 'id': 2"), "");
+    SHOWS("middle", ".status", "'running'");
+    step_complete("/render/"); /* its compensation never reports */
+    driver_advance_ms(WAIT_MS);
+    assert_json(count_of("middle", "timer-fired"), "1");
+
+    step_complete("/render/");
+    step_complete("/undo");
+    SHOWS("middle", "[.status, .unknownSteps]", "['cancelled',null]");
+}
+
 static void a_fork_replays_the_wait(void **state)
 {
     (void)state;
@@ -417,6 +436,7 @@ int main(void)
         CASE(a_job_whose_child_times_out_calls_nobody),
         CASE(a_signal_waits_and_is_still_sent_before_the_end),
         CASE(a_child_that_returns_early_passes_the_wait_on),
+        CASE(a_recalled_child_waits_for_its_own_child_again),
         CASE(a_fork_replays_the_wait),
         CASE(an_older_cluster_does_not_wait),
         CASE(a_catch_waits_but_another_branch_does_not),

@@ -11,6 +11,7 @@
  */
 #include "proto/reasons/reasons.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/cancels/stopping.h"
 #include "workflow/run/commits/unfinished.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
@@ -262,5 +263,6 @@ enum pawl_error wf_run_recall(struct decide *decide, struct run *run, bool *is_r
     TRY(wf_journal(decide, run, &event));
     TRY(wf_frame_push(decide, run, run->tokens, 0, run->row.input));
     TRY(wf_compensate_recalled(decide, run));
+    TRY(wf_stopping_timer_update(decide, run)); /* its end has cleared that timer */
     return wf_run_finish(decide, run);
 }
