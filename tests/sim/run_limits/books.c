@@ -1,8 +1,8 @@
-/* Counts the runs that execute together, from nothing but the assignments that workers received.
+/* Counts the runs that execute together, from the assignments that workers received.
  *
- * A run executes between the last assignment of one step and the first attempt of the next. Before
- * a later attempt, it may have failed and been retried. The fences order these spans, also across
- * a failover. */
+ * A run executes from the last assignment of one step until the first attempt of the next, or until
+ * it fails, because a step can time out before any worker has it. The fences order these spans,
+ * also across a failover. */
 #include <assert.h>
 
 #include "tests/sim/run_limits/run_limits.h"
@@ -28,6 +28,15 @@ void run_limits_receive(struct sim *sim, const struct msg_handout *handout)
                                                                .index = handout->fence.index};
 }
 
+void run_limits_fail(struct sim *sim, struct id128 run, uint64_t index)
+{
+    for (size_t i = 0; i < sim->metered.count; i++) {
+        struct metered_receipt *receipt = &sim->metered.receipts[i];
+        if (id128_equal(receipt->run, run) && receipt->index <= index && receipt->failed_index == 0)
+            receipt->failed_index = index;
+    }
+}
+
 /* Returns the index at which the span that starts with this receipt ends, or 0 if none starts. */
 static uint64_t span_end(const struct metered_books *books, const struct metered_receipt *first)
 {
@@ -38,7 +47,11 @@ static uint64_t span_end(const struct metered_books *books, const struct metered
             (next == NULL || other->index < next->index))
             next = other;
     }
-    return next != NULL && next->step == first->step + 1 && next->attempt == 1 ? next->index : 0;
+    if (next == NULL || next->step != first->step + 1 || next->attempt != 1)
+        return 0;
+
+    const bool has_failed = first->failed_index != 0 && first->failed_index < next->index;
+    return has_failed ? first->failed_index : next->index;
 }
 
 void run_limits_check(struct sim *sim)

@@ -19,7 +19,8 @@ enum { METERED_TEAMS = 3, METERED_RUNNING = 4, METERED_RECEIPTS_MAX = 4096 };
 struct metered_receipt {
     struct id128 run;
     uint32_t team, step, attempt;
-    uint64_t index; /* of its fence */
+    uint64_t index;        /* of its fence */
+    uint64_t failed_index; /* of the entry in which its run has failed next; 0: none */
 };
 
 /* A handler that a worker has for such an assignment. */
@@ -44,6 +45,7 @@ void workload_add_run_limits(struct workload *workload, const struct random *roo
                              const struct plan *plan);
 
 void run_limits_receive(struct sim *sim, const struct msg_handout *handout);
+void run_limits_fail(struct sim *sim, struct id128 run, uint64_t index);
 void run_limits_check(struct sim *sim);
 
 /* handlers.c */

@@ -297,6 +297,7 @@ static void run_controlled(const struct page *page, struct story *story,
 
 static void run_faulted(const struct page *page, struct story *story)
 {
+    run_limits_fail(page->sim, story->run, page->index);
     story->has_failed = true;
     struct run_row row;
     if (story->undo_count > 0 && header_written(page, story->run, &row) &&
