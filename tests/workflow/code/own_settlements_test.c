@@ -178,8 +178,10 @@ static void the_effect_decides_a_pending_commit(void **state)
     driver_start("fn", "done", "{}");
     first_step_fail("done", WORK(1, COMMITS), lost);
     turn("done", ERROR(1) SETTLE(1, "done") WORK(2, ""), "");
-    assert_int_equal(driver_control("done", (struct msg_control){.act = CONTROL_CANCEL}),
-                     PAWL_E_CONFLICT);
+    control("done", CONTROL_CANCEL); /* which is too late for a run that has committed */
+    assert_json(driver_show("done", "[.status, .cancelKept]"), "['running',true]");
+    carry("done", 2, RESULT(2) RETURN(1));
+    assert_json(driver_show("done", "[.status, .unknownSteps]"), "['completed',null]");
 }
 
 static void a_fork_repeats_the_settlement(void **state)
