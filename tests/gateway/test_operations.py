@@ -72,6 +72,8 @@ UNSEEN_FIELDS = {
     'Wait.runtimeChange',
     # Checked in tests/process/engine/test_connect_verdicts.py:
     'Wait.doubt', 'ControlResult.batch',
+    # Checked in tests/sdk/functions/test_repair_and_restore.py:
+    'ControlResult.kept', 'Workflow.cancelKept',
 }
 
 

@@ -108,11 +108,13 @@ def test_why_offers_no_cancel_of_a_failed_job_which_compensates_by_itself(test):
 
 def test_a_cancel_waits_for_the_settlement_of_a_committing_step(test):
     test.cluster(1).form()
-    serve(test, 'worker')
+    gateway, _ = serve(test, 'worker')
     advice = start_until_stopped(test, 'sale', 's', 'true')
     assert 'pawl wf settle' in advice and 'pawl wf cancel' not in advice, advice
 
-    test.pawl_ok('wf', 'cancel', 's')
+    workflow = '/v1/namespaces/default/workflows/s'
+    assert gateway.post(f'{workflow}/cancel', {}).json['kept'] is True
+    assert gateway.get(workflow).json['cancelKept'] is True
     answer = test.pawl_ok('wf', 'settle', 's', '--effect', 'none').out
     assert answer == 'settled; s continues by itself\n'
     wait_for_status(test, 's', 'cancelled')
