@@ -444,7 +444,8 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
                       (run->row.arrivals.count > 0) + (loops.size > 0) + run_is_queued(&run->row) +
                       !id128_is_none(run->row.behind) + (request.size > 0) +
                       (run->row.baggage.size > 0) + run->row.has_committed +
-                      run_was_delayed(&run->row) + function_pair_count(&run->row));
+                      run->row.is_cancel_kept + run_was_delayed(&run->row) +
+                      function_pair_count(&run->row));
     query_head_pack(out, run);
     parent_pack(out, &run->row);
     queue_pack(out, &run->row);
