@@ -57,6 +57,16 @@ static struct bytes declaration_read(struct bytes body)
     return is_utf16(name) ? bytes_of(NULL, 0) : name;
 }
 
+/* Also application/problem+json, application/x-ndjson and so on. */
+static bool is_json(struct bytes media_type)
+{
+    const size_t size = strlen("json");
+    for (size_t at = 0; at + size <= media_type.size && media_type.data[at] != ';'; at++)
+        if (strncasecmp((const char *)media_type.data + at, "json", size) == 0)
+            return true;
+    return false;
+}
+
 struct bytes charset_of_body(struct bytes *body, struct bytes media_type)
 {
     static const struct {
@@ -74,6 +84,10 @@ struct bytes charset_of_body(struct bytes *body, struct bytes media_type)
             *body = skip(*body, marks[i].size);
             return bytes_string(marks[i].charset);
         }
+
+    /* JSON has no charset (RFC 8259, 8.1 and 11), but servers add their default to its type. */
+    if (is_json(media_type))
+        return BYTES_LITERAL("UTF-8");
 
     struct bytes stated = charset_of_type(media_type);
     if (is_utf16(stated)) /* RFC 2781, 4.3; iconv would assume this machine's byte order */

@@ -6,9 +6,9 @@
 
 /* Returns the charset parameter of a media type; empty if it has none. */
 struct bytes charset_of_type(struct bytes media_type);
-/* Returns the encoding of `body`: that of its byte order mark, which it removes; else the charset
- * parameter; else that of its XML declaration (RFC 7303, 3.2); else UTF-8. A name that iconv does
- * not know, such as "binary", states nothing. */
+/* Returns the encoding of `body`: that of its byte order mark, which it removes; else UTF-8 for
+ * JSON; else the charset parameter; else that of its XML declaration (RFC 7303, 3.2); else UTF-8.
+ * A name that iconv does not know, such as "binary", states nothing. */
 struct bytes charset_of_body(struct bytes *body, struct bytes media_type);
 bool charset_is_utf8(struct bytes charset);
 bool charset_is_known(struct bytes charset);

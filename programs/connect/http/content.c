@@ -135,12 +135,11 @@ enum pawl_error content_read(struct bytes body, struct bytes type, struct buffer
     const bool is_decoded = (is_json || is_text(type)) && content_decode(body, type, &text, &cause);
     if (body.size == 0)
         pack_null(value_out);
-    else if (is_json)
-        error =
-            json_read(is_decoded ? buffer_bytes(&text) : body, &response_limits, value_out, diag);
+    else if (is_decoded && is_json)
+        error = json_read(buffer_bytes(&text), &response_limits, value_out, diag);
     else if (is_decoded)
         pack_string(value_out, buffer_bytes(&text));
-    else if (is_text(type) && charset_of_type(type).size > 0)
+    else if (is_json || (is_text(type) && charset_of_type(type).size > 0))
         error = diag_fail(diag, PAWL_E_INVALID, "in the response, %s", cause.text);
     else
         content_raw(body, value_out);
@@ -176,9 +175,8 @@ enum pawl_error content_read_exact(struct bytes body, struct bytes type, struct 
     enum pawl_error error = PAWL_OK;
     struct pawl_diag cause = {};
     const bool is_decoded = content_decode(body, type, &text, &cause);
-    if (is_json)
-        error = numbers_json_read(is_decoded ? buffer_bytes(&text) : body, &response_limits,
-                                  value_out, NULL, diag);
+    if (is_decoded && is_json)
+        error = numbers_json_read(buffer_bytes(&text), &response_limits, value_out, NULL, diag);
     else if (is_decoded)
         pack_string(value_out, buffer_bytes(&text));
     else

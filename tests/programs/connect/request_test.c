@@ -98,7 +98,9 @@ static void test_content_is_read_by_its_type(void **state)
         {"text/plain; charset=binary", "Köln", "\"Köln\""},
         {"text/plain; charset=iso-8859-1", "\xef\xbb\xbfKöln", "\"Köln\""},
         {"application/xml", "<?xml encoding='latin1'?>\xf6", "\"<?xml encoding='latin1'?>ö\""},
-        {"application/json; charset=iso-8859-1", "\"\xf6\"", "\"ö\""},
+        {"application/json; charset=ISO-8859-1", "\"Sęk\"", "\"Sęk\""},
+        {"Application/Problem+JSON;charset=us-ascii", "\"ö\"", "\"ö\""},
+        {"text/plain; name=a.json; charset=latin1", "\xf6", "\"ö\""},
         {"application/xml", "<?xml encoding='utf-16'?>ö", "\"<?xml encoding='utf-16'?>ö\""},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -120,7 +122,8 @@ static void test_text_that_cannot_be_decoded_is_an_error(void **state)
     (void)state;
     static const char *const types[] = {"text/plain; charset=utf-8", "text/plain; charset=x-none",
                                         "text/plain; charset=ascii//IGNORE",
-                                        "text/plain; charset=us-ascii"};
+                                        "text/plain; charset=us-ascii",
+                                        "application/json; charset=iso-8859-1"};
     for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
         struct buffer value = {0};
         struct pawl_diag diag;
