@@ -37,6 +37,16 @@ static enum pawl_error types_take(struct arguments *arguments, struct pawl_diag 
                      "missing argument; usage: pawl connect TYPE..., or set %s", name);
 }
 
+/* pawl passes on only the command line. PAWL_CONNECT_NAMESPACE precedes PAWL_NAMESPACE. */
+static enum pawl_error variables_take(struct arguments *arguments, struct pawl_diag *diag)
+{
+    if (arguments->command->run == connect_run) {
+        TRY(service_begin(arguments, "PAWL_CONNECT", diag));
+        TRY(types_take(arguments, diag));
+    }
+    return namespace_variable_take(arguments, diag);
+}
+
 int main(int count, char **texts)
 {
     if (count > 1 && strcmp(texts[1], "fetch") == 0)
@@ -51,10 +61,7 @@ int main(int count, char **texts)
         fprintf(stderr, "pawl-connect is started by pawl; see pawl connect --help\n");
         return EXIT_USAGE;
     }
-    if (arguments.command->run != connect_run)
-        return arguments.command->run(&arguments);
-    if (service_begin(&arguments, "PAWL_CONNECT", &diag) == PAWL_OK &&
-        types_take(&arguments, &diag) == PAWL_OK)
+    if (variables_take(&arguments, &diag) == PAWL_OK)
         return arguments.command->run(&arguments);
     (void)error_print(&arguments, PAWL_E_INVALID, diag.text, "see pawl connect --help");
     return EXIT_USAGE;

@@ -136,6 +136,8 @@ static enum exit_code serve(const struct arguments *given)
     struct arguments arguments = *given;
     struct pawl_diag diag = {0};
     enum pawl_error error = service_begin(&arguments, "PAWL_SQL", &diag);
+    if (error == PAWL_OK)
+        error = namespace_variable_take(&arguments, &diag);
     if (arguments.values[OPTION_CHECK] != NULL)
         mistake_check_begin();
     if (error == PAWL_OK)

@@ -9,6 +9,7 @@ import random
 from pathlib import Path
 
 import model_provider
+from cluster import wait_until
 from connector import Shop, http, only
 from machines import Site
 from mail_server import MailServer
@@ -261,6 +262,17 @@ def case_a_program_gets_a_folder_of_its_own(test):
     for more in ({'outputs': ['../a']}, {'outputs': ['a', 'a']}, {'inputs': {'b/a': {'text': ''}}}):
         assert kind_of(shop.error(only(shell(f'echo >> {count}', **more)))) == 'configuration'
     assert count.read_text() == '\n' * 3
+
+
+def case_files_and_connectors_follow_the_namespace_variable(test):
+    test.cluster(1).form()
+    test.environment.update(Store(test).variable, PAWL_NAMESPACE='shop')
+    put = test.pawl_ok('file', 'put', test.write('a.txt', 'text'))
+    assert json.loads(put.out)['$file'].startswith('shop/')
+
+    connector = test.spawn('connector', test.words('connect', 'pawl.file.read'))
+    wait_until('the connector to serve', lambda: ' in namespace ' in connector.log())
+    assert ' in namespace shop' in connector.log()
 
 
 def case_confined_scripts_pass_on_20_mb(test):
