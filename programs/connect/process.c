@@ -547,7 +547,9 @@ enum pawl_error process_run(struct call *call, struct buffer *output)
     const enum workspace_use use = folder_is_needed(call) ? WORKSPACE_SEPARATE
                                    : is_awaited           ? WORKSPACE_USUAL
                                                           : WORKSPACE_LASTING;
-    if (workspace_open(&process.workspace, use, &diag) != PAWL_OK)
+    /* A container has its own files, and its relative volumes start at our working directory. */
+    const bool needs_workspace = process.container == NULL || use == WORKSPACE_SEPARATE;
+    if (needs_workspace && workspace_open(&process.workspace, use, &diag) != PAWL_OK)
         return call_fail(call, "runtime", "%s", diag.text);
 
     const enum pawl_error error = prepared_run(&process, is_awaited, output);

@@ -97,17 +97,25 @@ static bool is_never_full(const struct confinement *confinement)
 }
 
 /* Outside pawl serve, the connector knows of no node on its disk. */
-static enum pawl_error temporary_open(struct workspace *workspace, struct pawl_diag *diag)
+static enum pawl_error temporary_open(struct workspace *workspace, enum workspace_use use,
+                                      struct pawl_diag *diag)
 {
     const char *given = getenv("TMPDIR");
     const char *parent = given != NULL && given[0] != '\0' ? given : "/tmp";
     snprintf(workspace->own, PATH_MAX, "%s/pawl-step-XXXXXX", parent);
-    if (mkdtemp(workspace->own) == NULL)
-        return diag_fail(diag, PAWL_E_IO, "cannot create a directory in %s: %s", parent,
-                         strerror(errno));
+    if (mkdtemp(workspace->own) != NULL) {
+        workspace->confinement = (struct confinement){workspace->own, INT64_MAX, is_never_full};
+        return PAWL_OK;
+    }
 
-    workspace->confinement = (struct confinement){workspace->own, INT64_MAX, is_never_full};
-    return PAWL_OK;
+    const int cause = errno;
+    workspace->own[0] = '\0';
+    /* On a read-only root, attempts can leave nothing for each other in the working directory. */
+    if (use != WORKSPACE_SEPARATE && cause == EROFS && access(".", W_OK) != 0)
+        return PAWL_OK;
+    return diag_fail(diag, PAWL_E_IO,
+                     "cannot create a directory in %s: %s; set TMPDIR for the connector", parent,
+                     strerror(cause));
 }
 
 enum pawl_error workspace_open(struct workspace *workspace, enum workspace_use use,
@@ -116,7 +124,7 @@ enum pawl_error workspace_open(struct workspace *workspace, enum workspace_use u
     const char *kind = getenv(SCRIPT_DIRECTORY_VARIABLE);
     *workspace = (struct workspace){.shared = shared_find()};
     if (kind == NULL || workspace->shared == NULL)
-        return use == WORKSPACE_SEPARATE ? temporary_open(workspace, diag) : PAWL_OK;
+        return temporary_open(workspace, use, diag);
 
     const bool has_own = use == WORKSPACE_SEPARATE || strcmp(kind, "attempt") == 0;
     if (has_own && !own_create(workspace, use == WORKSPACE_LASTING ? LASTING : ATTEMPTS))

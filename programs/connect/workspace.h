@@ -1,7 +1,8 @@
-/* The directory of a shell or script step under pawl serve, where it shares the node's disk.
+/* The directory of a shell or script step.
  *
- * An ordinary user can set no quota. So each file is limited to the space above the node's reserve,
- * and a script that approaches the reserve with several files is killed. */
+ * Under pawl serve, it shares the node's disk, and an ordinary user can set no quota. So each file
+ * is limited to the space above the node's reserve, and a script that approaches the reserve with
+ * several files is killed. */
 #ifndef PAWL_CONNECT_WORKSPACE_H
 #define PAWL_CONNECT_WORKSPACE_H
 
@@ -12,7 +13,7 @@
 enum workspace_use {
     WORKSPACE_USUAL,    /* as the settings say */
     WORKSPACE_LASTING,  /* likewise, but the program outlives its step, and maybe the connector */
-    WORKSPACE_SEPARATE, /* the step has files, so it gets its own, also outside pawl serve */
+    WORKSPACE_SEPARATE, /* the step has files, so it gets its own, whatever the settings say */
 };
 
 struct workspace {

@@ -220,6 +220,15 @@ def case_shell_commands_receive_their_arguments(test):
         assert shop.result(only(task)) == expected
 
 
+@pytest.mark.shared
+def case_each_attempt_of_a_program_has_its_own_directory(test):
+    shop = Shop(test, {}, types=('shell',))
+    write = {'run': {'shell': {'command': 'ls -A; touch letter; pwd'}}}
+    for _ in range(2):
+        [directory] = shop.result(only(write)).splitlines()
+        assert not os.path.exists(directory)
+
+
 @pytest.mark.parametrize('language, code', [
     ('python', 'import sys\nif __name__ == "__main__": print(sys.argv[1], input())\n#'),
     ('js', 'if (require.main === module)'
