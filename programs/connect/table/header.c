@@ -140,6 +140,10 @@ static enum doubt_level column_rival_level(const struct sample *sample, size_t h
     /* A title has more words than a name. Only a clear one can have further rows without a gap. */
     const bool is_clear_title =
         first->word_count > NAME_WORDS_MAX || count_in_row(sample, header, CELL_NAME) == 0;
+    /* Only the words tell "First name" above "Ann" from "Customer list" above "Name". */
+    if (!is_clear_title && !is_apart && first->names_field && !row->names_field)
+        return DOUBT_NONE;
+
     const bool may_end_title =
         at == header + 1 || (at <= header + HEADING_ROWS_MAX && (is_apart || is_clear_title));
     return may_end_title && row->word_count < first->word_count ? DOUBT_SLIGHT : DOUBT_NONE;

@@ -3,16 +3,31 @@
 #include <ctype.h>
 #include <strings.h>
 
-static bool is_missing(struct bytes text)
+static bool is_among(struct bytes text, const char *const *words)
 {
-    static const char *const marks[] = {"null", "\\N",  "n/a", "#n/a", "na",
-                                        "nan",  "none", "-",   "?"};
-
-    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++)
-        if (text.size == strlen(marks[i]) &&
-            strncasecmp((const char *)text.data, marks[i], text.size) == 0)
+    for (; *words != NULL; words++)
+        if (text.size == strlen(*words) &&
+            strncasecmp((const char *)text.data, *words, text.size) == 0)
             return true;
     return false;
+}
+
+static bool is_missing(struct bytes text)
+{
+    static const char *const marks[] = {"null", "\\N", "n/a", "#n/a", "na", "nan",
+                                        "none", "-",   "?",   NULL};
+    return is_among(text, marks);
+}
+
+/* A title names the whole list, as "Customer names" does, so these words are singular. */
+static bool names_field(struct bytes text)
+{
+    static const char *const fields[] = {"name", "title", "id",       "code",
+                                         "type", "city",  "category", NULL};
+    size_t start = text.size;
+    while (start > 0 && text.data[start - 1] != ' ')
+        start--;
+    return text.size > 0 && is_among(bytes_of(text.data + start, text.size - start), fields);
 }
 
 enum cell_kind cell_kind_of(struct bytes text)
@@ -53,6 +68,7 @@ static struct sample_row row_of(const struct record *record, struct bytes sought
 
     row.is_sought = sought.size > 0 && bytes_equal(first, sought);
     row.is_lower_case = first.size > 0 && islower(first.data[0]);
+    row.names_field = names_field(first);
     for (size_t i = 0; i < first.size; i++)
         row.word_count += first.data[i] != ' ' && (i == 0 || first.data[i - 1] == ' ');
     return row;

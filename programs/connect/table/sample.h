@@ -21,6 +21,7 @@ struct sample_row {
     bool follows_gap, follows_blank_line;
     bool is_sought;
     bool is_lower_case;            /* its first text starts that way */
+    bool names_field;              /* that text ends as "First name" does */
     size_t word_count;             /* of that text */
     uint8_t kinds[SAMPLE_COLUMNS]; /* enum cell_kind */
 };

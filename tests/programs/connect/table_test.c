@@ -263,6 +263,11 @@ static void test_a_layout_that_clean_files_have_too_gives_a_doubt(void **state)
                  {"Report;\nID;\n1;\n2;", 3, "line 2 was read as a row"},
                  {"Customer list\nName\nAnn", 2, "line 2 was read as a row"},
                  {"# Date: 2026-03-01\n# By: Bob\nName\nAnn", 3, "line 3 was read as a row"},
+                 {"First name\nAnn\nBob", 2, NULL},
+                 {"Book Title\nEmma\nWar and Peace", 2, NULL},
+                 {"By name\nName\nAnn", 2, "line 2 was read as a row"},
+                 {"Sorted by name\nCustomer\nAnn", 2, "line 2 was read as a row"},
+                 {"Customer names\nCustomer\nAnn", 2, "line 2 was read as a row"},
                  {"Full name\nAnn Lee\nBob\nCy Young", 3, NULL},
                  {"Customer list\n2026-03-01\n\nName\nAnn", 3, "line 4 was read as a row"},
                  {"Report is not ready yet", 0, "\"Report is not ready yet\" may be a message"}};
