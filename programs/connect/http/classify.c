@@ -8,6 +8,7 @@
 #include "programs/connect/call/warning.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/exchange.h"
+#include "proto/base/utf8.h"
 #include "proto/value/counted.h"
 
 enum { ACCEPTED = 202, MULTI_STATUS = 207, SEE_OTHER = 303, UNAUTHORIZED = 401, CONFLICT = 409 };
@@ -27,12 +28,30 @@ static void masked_pack(const struct call *call, struct bytes text, struct buffe
 }
 
 /* Errors often have the wrong Content-Type, so the syntax decides. */
+/* A rejection in JSON that is not UTF-8 is still a rejection. This value is never a result. */
+static bool repaired_json_pack(struct bytes body, struct bytes type, struct buffer *out)
+{
+    if (!content_is_json(type) || utf8_is_valid(body))
+        return false;
+
+    struct buffer text = {0};
+    utf8_repair(body, &text);
+    const bool is_read = !text.is_failed && content_read_exact(buffer_bytes(&text), type, out,
+                                                               &(struct pawl_diag){0}) == PAWL_OK;
+    buffer_done(&text);
+    return is_read;
+}
+
 void response_body_pack(struct bytes body, struct bytes type, struct buffer *out)
 {
     const size_t begin = out->size;
     struct pawl_diag diag = {0};
     if (content_read_exact(body, content_is_json(type) ? type : KEY("application/json"), out,
                            &diag) == PAWL_OK)
+        return;
+
+    out->size = begin;
+    if (repaired_json_pack(body, type, out))
         return;
 
     out->size = begin;

@@ -10,6 +10,7 @@
 
 #include "programs/common/transfer/url.h"
 #include "programs/connect/http/body.h"
+#include "programs/connect/http/classify.h"
 #include "programs/connect/http/content.h"
 #include "programs/connect/http/exchange.h"
 #include "proto/reasons/argument_notes.h"
@@ -135,6 +136,18 @@ static void test_text_that_cannot_be_decoded_is_an_error(void **state)
     }
 }
 
+static void test_a_rejection_is_parsed_although_its_json_is_not_utf8(void **state)
+{
+    (void)state;
+    struct buffer body = {0};
+    response_body_pack(BYTES_LITERAL("{\"text\": \"ung\xfcltig\", \"error\": \"invalid\"}"),
+                       BYTES_LITERAL("application/json; charset=iso-8859-1"), &body);
+
+    assert_true(bytes_equal(value_map_string(buffer_bytes(&body), BYTES_LITERAL("error")),
+                            BYTES_LITERAL("invalid")));
+    buffer_done(&body);
+}
+
 static void test_body_is_encoded_as_its_type_declares(void **state)
 {
     (void)state;
@@ -237,6 +250,7 @@ int main(void)
         cmocka_unit_test(test_request_that_is_none_is_refused),
         cmocka_unit_test(test_content_is_read_by_its_type),
         cmocka_unit_test(test_text_that_cannot_be_decoded_is_an_error),
+        cmocka_unit_test(test_a_rejection_is_parsed_although_its_json_is_not_utf8),
         cmocka_unit_test(test_body_is_encoded_as_its_type_declares),
         cmocka_unit_test(test_dot_segments_are_found_in_the_path_only),
         cmocka_unit_test(test_non_ascii_characters_in_a_url_are_encoded),
