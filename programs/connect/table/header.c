@@ -141,8 +141,11 @@ static enum doubt_level column_rival_level(const struct sample *sample, size_t h
     const bool is_clear_title =
         first->word_count > NAME_WORDS_MAX || count_in_row(sample, header, CELL_NAME) == 0;
     /* Only the words tell "First name" above "Ann" from "Customer list" above "Name". */
-    if (!is_clear_title && !is_apart && first->names_field && !row->names_field)
+    if (!is_clear_title && first->names_field && !row->names_field)
         return DOUBT_NONE;
+    if (at == header + 1 && !first->names_field && row->names_field &&
+        row->word_count <= NAME_WORDS_MAX)
+        return DOUBT_SLIGHT;
 
     const bool may_end_title =
         at == header + 1 || (at <= header + HEADING_ROWS_MAX && (is_apart || is_clear_title));

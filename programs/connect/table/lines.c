@@ -54,6 +54,7 @@ static enum pawl_error kind_check(struct bytes head, struct pawl_diag *diag)
         {"%PDF-", "a PDF document"},
         {"<!DOCTYPE", "a web page, such as a login page"},
         {"<html", "a web page, such as a login page"},
+        {"```", "Markdown; remove the lines with ```"},
         {"<?xml", "XML; read it with pawl.file.read"}};
 
     if (bytes_have_prefix(head, BYTES_LITERAL("\xef\xbb\xbf")))

@@ -14,16 +14,15 @@ static bool is_among(struct bytes text, const char *const *words)
 
 static bool is_missing(struct bytes text)
 {
-    static const char *const marks[] = {"null", "\\N", "n/a", "#n/a", "na", "nan",
-                                        "none", "-",   "?",   NULL};
+    static const char *const marks[] = {"null", "\\N",  "n/a", "#n/a", "na",
+                                        "nan",  "none", "-",   "?",    NULL};
     return is_among(text, marks);
 }
 
 /* A title names the whole list, as "Customer names" does, so these words are singular. */
 static bool names_field(struct bytes text)
 {
-    static const char *const fields[] = {"name", "title", "id",       "code",
-                                         "type", "city",  "category", NULL};
+    static const char *const fields[] = {"name", "title", "id", "code", "type", "category", NULL};
     size_t start = text.size;
     while (start > 0 && text.data[start - 1] != ' ')
         start--;

@@ -192,6 +192,7 @@ static void test_the_first_page_names_what_is_wrong_anywhere(void **state)
     const char *const cases[][2] = {
         {"", "it is empty"},
         {"PK\3\4", "save the sheet as CSV"},
+        {"```csv\nName\nAnn\n```", "it is Markdown"},
         {"<!doctype html>", "a web page"},
         {"\r\n<!doctype html>\n<html>", "a web page"},
         {"\ufeff<?xml version=\"1.0\"?>\n<a/>", "it is XML"},
@@ -265,6 +266,10 @@ static void test_a_layout_that_clean_files_have_too_gives_a_doubt(void **state)
                  {"# Date: 2026-03-01\n# By: Bob\nName\nAnn", 3, "line 3 was read as a row"},
                  {"First name\nAnn\nBob", 2, NULL},
                  {"Book Title\nEmma\nWar and Peace", 2, NULL},
+                 {"First name\nAnn\n\nBob\nCy", 3, NULL},
+                 {"Book\nThe Da Vinci Code\nEmma", 2, NULL},
+                 {"Report\nName\nAnn", 2, "line 2 was read as a row"},
+                 {"Member list\n\"\"\nFirst name\nAnn", 2, "line 3 was read as a row"},
                  {"By name\nName\nAnn", 2, "line 2 was read as a row"},
                  {"Sorted by name\nCustomer\nAnn", 2, "line 2 was read as a row"},
                  {"Customer names\nCustomer\nAnn", 2, "line 2 was read as a row"},
