@@ -113,8 +113,8 @@ def test_a_script_changes_modes_only_in_its_directory(test: Any) -> None:
     machine = start_shell(test, """
         mkdir -p a/b; touch a/b/file; chmod -R 751 a; cp -a a copy
         python3 -c 'import shutil; shutil.copytree("copy", "tree")'
-        ln -s ../pawl.secret link
-        chmod -f 666 link ../pawl.secret "$HOME/../pawl.secret"
+        ln -s "$HOME/../pawl.secret" link
+        chmod -f 666 link ../../../pawl.secret "$HOME/../pawl.secret"
         stat -L -c %a tree/b tree/b/file link""")
     assert machine.result('shop', 'job').split() == ['751', '751', '600']
 
