@@ -173,6 +173,10 @@ const char *driver_ask(enum request_kind kind, const struct schema *schema, cons
     if (kind == REQUEST_WHY)
         assert_int_equal(wf_why_tell(answer, &workers, driven.now_us, &driven.lasting, &answer),
                          PAWL_OK);
+
+    /* An expression would overlook a pair that the head of its map does not count. */
+    if (value_check(answer, NULL, &diag) == PAWL_E_INVALID)
+        fail_msg("the answer is malformed: %s", diag.text);
     return evaluate(answer, program);
 }
 
