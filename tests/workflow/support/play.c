@@ -189,7 +189,8 @@ static bool is_timer_of(const struct run_row *row, uint32_t number)
     for (size_t i = 0; run_status_is_open(row->status) && i < row->tokens.count; i++)
         if (is_timer_at(&tokens[i], number))
             return true;
-    return false;
+    return run_status_is_open(row->status) && row->stopping.children.count > 0 &&
+           row->stopping.timer == number;
 }
 
 static bool timer_check(struct play *play, struct arena *arena, const struct shelf_row *row)
