@@ -10,8 +10,11 @@ import {
   StepError,
   workflow,
 } from '../dist/index.js';
+import { Execution } from '../dist/functions/execution.js';
+import { Journal } from '../dist/functions/journal.js';
 import { Simulator } from '../dist/functions/simulator.js';
 import { Sandbox } from '../dist/testing.js';
+import { Warnings } from '../dist/values.js';
 
 type Body = (ctx: Context, input: unknown) => Promise<unknown>;
 
@@ -132,6 +135,49 @@ test.each([
       .catch((error) => error.reason),
   );
   expect([await run.result(), box.elapsedMs]).toEqual(['timeout', elapsedMs]);
+});
+
+describe('a cancel that arrives while a timeout is held back', () => {
+  const stoppable = () => step('work', { waitForStopMs: DAY })('slow');
+  const goesOn =
+    (held: (ctx: Context) => Promise<unknown>): Body =>
+    async (ctx) => {
+      await ctx
+        .scope(() => held(ctx), { timeoutMs: 1 })
+        .catch((error) => (error.reason === 'timeout' ? null : Promise.reject(error)));
+      await work('next');
+    };
+
+  test.each([
+    ['a step that stops', stoppable],
+    ['a shield', (ctx: Context) => ctx.shield(() => work('slow'))],
+  ])('by %s is not lost', async (_, held) => {
+    const { box, done, cancel } = await start(goesOn(held));
+    await box.skip(2);
+    await cancel();
+    expect(done).not.toContain('next');
+  });
+
+  test('stays lost in the replay of a turn of 0.8.0', async () => {
+    const flow = workflow('flow', '1.0.0', goesOn(stoppable));
+    const call = { command: 'step', name: 'work', type: 'work' };
+    const events = [
+      { input: 'start', at: 0, workflowId: 'flow', run: 'run' },
+      { command: 'sleep', id: 1, name: 'timeout', until: 1 },
+      { ...call, id: 2, arguments: 'slow' },
+      { input: 'result', id: 1, at: 1 },
+      { command: 'stop', id: 3, operation: 2 },
+      { input: 'cancel', at: 2 },
+      { input: 'result', id: 3, at: 3, value: true },
+      { ...call, id: 4, arguments: 'next' },
+    ];
+    const replay = (memo?: object) =>
+      new Journal(new Execution(flow, '1.0.0', new Warnings(console))).replay([
+        { number: 1, fence: 'fence', rules: 2, events, memo } as never,
+      ]);
+    await replay();
+    await expect(replay({ runtime: 'Node.js 26' })).rejects.toThrow('the history has');
+  });
 });
 
 test('pauseOnError keeps a lock until the step is repaired', async () => {

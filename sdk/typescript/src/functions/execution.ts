@@ -91,6 +91,8 @@ export class Execution {
   baggage: string | undefined;
   parentId: string | undefined;
   isReplaying = false;
+  /** The turn that is being replayed is from the SDK of 0.8.0. */
+  isOldTurn = false;
   /** The last command has been issued. */
   isFinished = false;
   exposed: (() => unknown) | undefined;
@@ -190,7 +192,7 @@ export class Execution {
       if (this.conclusion.isCancelled) this.#checkShielded(scope, command);
       if (inline && inline.input === undefined) this.#noteAnonymous(command, wait);
       if (waitForStopMs !== undefined) {
-        wait.onCancel = (error) => this.#stop(id, waitForStopMs, error);
+        wait.onCancel = () => this.#stop(id, waitForStopMs);
       }
 
       if (isReversible) {
@@ -523,7 +525,9 @@ export class Execution {
   #cancel(): void {
     this.conclusion.isCancelled = true;
     this.mailbox.clearHandlers();
-    this.#root.interrupt(new CancelledError('run'));
+    const error = new CancelledError('run');
+    if (!this.isOldTurn) this.#root.supersede(error);
+    this.#root.interrupt(error);
   }
 
   #take(id: number): Operation {
@@ -602,10 +606,11 @@ export class Execution {
     if (!this.#issued?.delete(id)) this.issue({ command: 'cancel', id });
   }
 
-  /** Cancels a step, and throws `error` in its wait when the step's handler has stopped. */
-  #stop(id: number, timeoutMs: number, error: CancelledError): void {
+  /** Cancels a step, and throws the cancellation in its wait when its handler has stopped. */
+  #stop(id: number, timeoutMs: number): void {
     const { wait, source } = this.operations.get(id) as Operation;
-    if (this.#issued?.has(id)) return wait.reject(error); // The cluster never learns of it.
+    const end = (): void => wait.reject(wait.cancellation);
+    if (this.#issued?.has(id)) return end(); // The cluster never learns of it.
 
     this.operations.delete(id);
     this.effects?.noteNoResult(id);
@@ -613,6 +618,6 @@ export class Execution {
     wait.onEnd.push(() => this.conclusion.obligations--);
 
     const command = { command: 'stop', source, operation: id, timeoutMs };
-    this.#open(command, wait, { read: () => wait.reject(error) });
+    this.#open(command, wait, { read: end });
   }
 }

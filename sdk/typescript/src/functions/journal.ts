@@ -117,8 +117,6 @@ export class Journal {
   #changes: Changes | undefined;
   /** The digests of the renames that need no further report. */
   readonly #knownRenames = new Set<string>();
-  /** The turn that is being replayed lists all extra members. */
-  #hasExtraMembers = true;
 
   constructor(execution: Execution) {
     this.execution = execution;
@@ -172,7 +170,7 @@ export class Journal {
       }
 
       for (const digest of memo?.extraMembers ?? []) this.#knownRenames.add(digest);
-      this.#hasExtraMembers = memo?.runtime !== undefined; // Release 0.8.0 recorded neither.
+      this.execution.isOldTurn = memo?.runtime === undefined;
       for (const event of events) {
         if (isInput(event)) await this.#replayInput(event, accepted);
         else this.#match(event, accepted);
@@ -182,7 +180,7 @@ export class Journal {
       this.#signals = this.#state = undefined;
       this.accept(fence);
     }
-    this.execution.isReplaying = false;
+    this.execution.isReplaying = this.execution.isOldTurn = false;
   }
 
   /**
@@ -348,7 +346,8 @@ export class Journal {
     const taken: FoundRename[] = [];
     for (const each of this.execution.foundRenames.splice(0)) {
       const { isByType, gained } = each.rename;
-      const mayBeExtra = isByType && !(gained.length > 0 && this.#hasExtraMembers);
+      // The turns of release 0.8.0 list no extra members.
+      const mayBeExtra = isByType && (gained.length === 0 || this.execution.isOldTurn);
       if (mayBeExtra && this.execution.isReplaying) continue;
 
       if (!this.#knownRenames.has(each.digest)) taken.push(each);

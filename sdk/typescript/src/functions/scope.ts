@@ -117,6 +117,20 @@ export class Scope implements Observer {
     return hasWaits;
   }
 
+  /**
+   * Replaces the cancellations that a shield or a stopping step still holds back. The function
+   * could otherwise catch its own timeout, and never learn that its run is cancelled.
+   */
+  supersede(error: CancelledError): void {
+    if (this.#isShielding) {
+      this.#cancellation = error;
+      return;
+    }
+
+    for (const wait of this.waits) wait.cancellation &&= error;
+    for (const child of this.#children ?? []) child.supersede(error);
+  }
+
   /** Returns the error with which a new wait must fail. */
   takeCancellation(): CancelledError | undefined {
     if (this.#isShielding) return undefined;

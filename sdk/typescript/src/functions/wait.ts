@@ -44,8 +44,9 @@ export class Wait {
   /** Called once when the wait ends, for any reason. */
   readonly onEnd: (() => void)[] = [];
   /** Replaces the immediate rejection at a cancellation. */
-  onCancel: ((error: CancelledError) => void) | undefined;
-  isCancelled = false;
+  onCancel: (() => void) | undefined;
+  /** The error with which a cancelled wait ends. */
+  cancellation: CancelledError | undefined;
   #resolve: (result: unknown) => void = ignore;
   #reject: (error: unknown) => void = ignore;
 
@@ -59,6 +60,10 @@ export class Wait {
         }),
     );
     scope?.waits.add(this);
+  }
+
+  get isCancelled(): boolean {
+    return this.cancellation !== undefined;
   }
 
   resolve(result: unknown): void {
@@ -75,8 +80,8 @@ export class Wait {
 
   cancel(error: CancelledError): void {
     if (this.isCancelled) return;
-    this.isCancelled = true;
-    if (this.onCancel) this.onCancel(error);
+    this.cancellation = error;
+    if (this.onCancel) this.onCancel();
     else this.reject(error);
   }
 
