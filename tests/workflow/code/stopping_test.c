@@ -327,7 +327,7 @@ static void a_late_cancel_ends_the_loop_at_its_continuation(void **state)
     turn("w", START WORK(1, COMMITS), "");
     carry("w", 1, RESULT(1) SLEEP(2));
     cancel_and_keep("w");
-    SHOWS("w", "[.status, .cancelKept]", "['running',true]");
+    SHOWS("w", "[.status, .cancelKept, .incidents]", "['running',true,[]]");
 
     driver_signal("w", "{\"id\": \"1\", \"source\": \"test\", \"type\": \"edit\"}");
     driver_advance_ms(1000);
