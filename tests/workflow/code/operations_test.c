@@ -584,6 +584,48 @@ static void a_function_that_fails_past_that_point_is_listed(void **state)
     assert_json(driver_show("w", "[.status, .unknownSteps[].cause]"), "['faulted','unfinished']");
 }
 
+static void a_cancelled_step_that_commits_is_listed(void **state)
+{
+    (void)state;
+    turn("w", START WORK(1, FINAL) WORK(2, ""), "");
+    carry("w", 2, RESULT(2) COMMAND("'cancel', 'id': 1") WORK(3, ""));
+    complete("w", 1);
+    carry("w", 3, RESULT(3) RETURN(1));
+    assert_json(driver_show("w", "[.status, (.unknownSteps[] | .items, .cause, .note)]"),
+                "['completed',[1],'abandoned',null]");
+}
+
+/* Cancels the run while the function's `compensate` reverses the second of two steps. */
+static struct world_handout cancel_during_compensation(void)
+{
+    turn("w", START WORK(1, UNDOABLE), "");
+    carry("w", 1, RESULT(1) WORK(2, UNDOABLE));
+    carry("w", 2, RESULT(2) COMMAND("'compensate', 'id': 3"));
+    const struct world_handout undo = driven.handouts[driven.handout_count - 1];
+    control("w", CONTROL_CANCEL);
+    turn("w", CANCELLED COMMAND("'cancel', 'id': 3") RETURN(1), "");
+    return undo;
+}
+
+static void a_cancel_lets_a_running_compensation_finish(void **state)
+{
+    (void)state;
+    const struct world_handout undo = cancel_during_compensation();
+    assert_string_equal(report(undo, (struct msg_report){.outcome = REPORT_COMPLETED}), "");
+    refund_check();
+}
+
+static void a_cancel_repeats_a_compensation_that_hangs(void **state)
+{
+    (void)state;
+    const struct world_handout undo = cancel_during_compensation();
+    driver_advance_ms(300000);
+    assert_string_equal(report(undo, (struct msg_report){.outcome = REPORT_COMPLETED}), "STALE");
+    driver_complete();
+    refund_check();
+    assert_json(driver_show("w", ".unknownSteps"), "null");
+}
+
 static void a_commit_does_not_hide_a_loser(void **state)
 {
     (void)state;
@@ -779,6 +821,9 @@ int main(void)
         FUNCTION_TEST(a_compensation_without_a_cancel_stops_too),
         FUNCTION_TEST(a_compensation_past_the_point_of_no_return_stops),
         FUNCTION_TEST(a_function_that_fails_past_that_point_is_listed),
+        FUNCTION_TEST(a_cancelled_step_that_commits_is_listed),
+        FUNCTION_TEST(a_cancel_lets_a_running_compensation_finish),
+        FUNCTION_TEST(a_cancel_repeats_a_compensation_that_hangs),
         FUNCTION_TEST(a_commit_does_not_hide_a_loser),
         FUNCTION_TEST(a_supplied_result_reaches_the_compensation),
         FUNCTION_TEST(a_loser_is_listed_until_it_is_settled),

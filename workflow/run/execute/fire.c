@@ -117,6 +117,15 @@ static bool may_compare_detail(const struct run *run, const struct token *token)
     return false;
 }
 
+/* The cancelled function has returned, and its end waits for a compensation (tasks/code/code.c). */
+static bool is_only_compensating(const struct run *run)
+{
+    const struct token *lane = run->tokens;
+    while (lane != NULL && !lane->row.undoing.is_on)
+        lane = lane->next;
+    return lane != NULL && run_code(&run->row)->ending == ENDING_CANCEL;
+}
+
 enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, struct token *token,
                               uint32_t depth, bool is_attempt)
 {
@@ -127,7 +136,8 @@ enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, struct tok
     TRY(fired(decide, run, token, frame,
               is_attempt ? DETAIL_TIMER_TRY_ATTEMPT : DETAIL_TIMER_TIMEOUT));
     if (run_is_cleaning_up(&run->row) && frame->task == CODE_FUNCTION) {
-        run_code(&run->row)->ending = ENDING_UNFINISHED;
+        if (!is_only_compensating(run))
+            run_code(&run->row)->ending = ENDING_UNFINISHED;
         return PAWL_OK;
     }
     if (is_draining(token, depth, is_attempt || task->catch_spec == NULL)) {

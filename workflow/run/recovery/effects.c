@@ -254,12 +254,26 @@ static enum pawl_error unseen_list(struct decide *decide, struct run *run,
     return step_list(decide, run, token, step, entry);
 }
 
+/* Any other cancelled step is revoked, or is listed by its compensation (tasks/code/). */
+static bool is_cancelled_commit(const struct decide *decide, const struct run *run,
+                                const struct token *token, const struct step_row *step)
+{
+    if (!run->definition->is_code || !wf_step_commits(run, step) ||
+        decide->context->level < LEVEL_DOUBTS)
+        return false;
+
+    const struct code_operation *operation =
+        operation_find(run_code(&run->row), token->frames[1].round);
+    return operation != NULL && operation->state == OPERATION_CANCELLED;
+}
+
 /* A drain awaits only steps that have a compensation, or commit. */
 static enum pawl_error loser_list(struct decide *decide, struct run *run, const struct token *token,
                                   const struct step_row *step)
 {
     const bool is_reported = !step_is_awaited(step); /* rather than stated by an operator */
-    if (!branch_is_in_drain(&token->row) || !is_reported || !is_losing(run, token))
+    const bool has_lost = branch_is_in_drain(&token->row) && is_losing(run, token);
+    if (!is_reported || !(has_lost || is_cancelled_commit(decide, run, token, step)))
         return PAWL_OK;
     return unseen_list(decide, run, token, step,
                        step_state_of(step) == STEP_FAILED ? LISTED_ACCEPTED : LISTED_ABANDONED);

@@ -2,17 +2,20 @@
 
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/cancels/stopping.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/attributes.h"
+#include "workflow/run/eval/undo.h"
 #include "workflow/run/events/succession.h"
 #include "workflow/run/execute/drain.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/recovery/clean_up.h"
+#include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 #include "workflow/tasks/code/admission.h"
 #include "workflow/tasks/code/dropped_work.h"
@@ -218,10 +221,34 @@ static bool has_lane_of(const struct run *run, enum code_task kind, bool must_be
     return false;
 }
 
+/* The compensation of the cancel would revoke a running one, and send it again while its handler
+ * still works. The time of the clean-up bounds the wait. */
+static bool awaits_compensation(const struct decide *decide, const struct run *run)
+{
+    /* A replay follows the history, which may be older than this rule. */
+    const bool applies =
+        run->reliving == NULL
+            ? decide->context->level >= LEVEL_AWAITED_STOPS
+            : !wf_undo_rule_applies(run, run->definition->tasks[0], EV_COMPENSATION_STARTED) &&
+                  !wf_undo_rule_applies(run, NULL, EV_DRAIN_STARTED);
+    if (!applies || run->tokens->frames[1].timeout_timer == 0)
+        return false;
+
+    for (const struct token *lane = run->tokens->next; lane != NULL; lane = lane->next) {
+        const struct step_row *step = &lane->row.awaited;
+        if (step->is_undo && !step->is_child && step_state_of(step) == STEP_OUT &&
+            !wf_attempt_is_unseen(decide, step))
+            return true;
+    }
+    return false;
+}
+
 /* The next run may use the ID of a stopping child, or what that child still works on. */
-static bool end_must_wait(const struct run *run)
+static bool end_must_wait(const struct decide *decide, const struct run *run)
 {
     const struct code_row *code = run_code(&run->row);
+    if (code->ending == ENDING_CANCEL && awaits_compensation(decide, run))
+        return true;
     if (code->ending == ENDING_UNFINISHED || code->is_holding)
         return false;
     if (has_lane_of(run, CODE_SIGNAL, true))
@@ -270,7 +297,7 @@ static enum pawl_error end_proceed(struct decide *decide, struct run *run, bool 
     if (*has_moved_out)
         return PAWL_OK;
 
-    if (end_must_wait(run)) {
+    if (end_must_wait(decide, run)) {
         /* The last turn may have come with the report of another step. */
         if (wf_token_state(run->tokens).tag == BRANCH_LISTENING)
             return PAWL_OK;
