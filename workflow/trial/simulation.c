@@ -159,6 +159,11 @@ static enum pawl_error start(struct simulation *simulation)
             : NULL;
     if (problem != NULL)
         return diag_fail(&simulation->diag, PAWL_E_INVALID, "startAt: %s", problem);
+
+    if (bytes_equal(text_of(request, "onConflict"), BYTES_LITERAL("queue")))
+        message.on_conflict = ON_CONFLICT_QUEUE;
+    else if (part_of(request, "onConflict").size > 0)
+        return member_reject(simulation, "onConflict");
     return decide(simulation, (struct command){.kind = CMD_START, .start = message});
 }
 
@@ -198,9 +203,12 @@ static enum pawl_error report(struct simulation *simulation)
                                            .is_final = true,
                                            .effect = EFFECT_DONE};
     }
-    return decide(simulation, (struct command){.kind = CMD_STEP_REPORT,
-                                               .session = simulation->stage.session,
-                                               .report = message});
+    const enum pawl_error error =
+        decide(simulation, (struct command){.kind = CMD_STEP_REPORT,
+                                            .session = simulation->stage.session,
+                                            .report = message});
+    TRY(stage_let_go(&simulation->stage, held.fence));
+    return error;
 }
 
 static enum pawl_error turns(struct simulation *simulation)

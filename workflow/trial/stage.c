@@ -6,6 +6,7 @@
 #include "workflow/gate/gate.h"
 #include "workflow/query/scan/assignment.h"
 #include "workflow/rows/state.h"
+#include "workflow/run/slots/kept.h"
 
 #define BEGINNING_US ((uint64_t)1767225600 * 1000000) /* 2026-01-01T00:00:00Z */
 
@@ -128,6 +129,7 @@ enum pawl_error stage_decide(struct stage *stage, struct command *command)
                                             .term = 1,
                                             .index = index,
                                             .level = RELEASE_LEVEL,
+                                            .tracks_revoked_steps = true,
                                             .seed = {index * 77, index * 1001},
                                             .dispatch = stage->dispatch,
                                             .arena = &stage->work};
@@ -137,6 +139,23 @@ enum pawl_error stage_decide(struct stage *stage, struct command *command)
     arena_reset(&stage->work);
     TRY(wf_decide_whole(stage->engine, &view, command, &context, &stage->decision));
     return adopt(stage, &stage->decision);
+}
+
+enum pawl_error stage_let_go(struct stage *stage, struct msg_fence fence)
+{
+    const struct view view = shelf_view(&stage->rows);
+    const struct bytes key =
+        kept_key(&stage->work, KEPT_BY_STEP, key_handout(&stage->work, stage->session, &fence));
+    if (key.data == nullptr)
+        return PAWL_E_NO_MEMORY;
+
+    struct bytes row;
+    const enum pawl_error error = view.get(view.self, TABLE_TURN, key, &row);
+    if (error != PAWL_OK)
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    return stage_decide(stage,
+                        &(struct command){.kind = CMD_LEASE_LOST,
+                                          .lease = {.session = stage->session, .fence = fence}});
 }
 
 /* ---- what happens by itself ---- */

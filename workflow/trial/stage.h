@@ -34,6 +34,9 @@ void stage_done(struct stage *stage);
 
 /* Decides a command and adopts the decision. A rejection is in stage->decision. */
 MUST_USE enum pawl_error stage_decide(struct stage *stage, struct command *command);
+/* Frees the slot and the queue that a revoked step keeps, as a node does when its worker reports.
+ * Does nothing for any other fence. */
+MUST_USE enum pawl_error stage_let_go(struct stage *stage, struct msg_fence fence);
 /* Dispatches the ready steps, and fires the timers that are due, until there are none. */
 MUST_USE enum pawl_error stage_settle(struct stage *stage);
 /* Moves the clock to the next timer that can move a run, but not past `until_us`, which may be

@@ -93,6 +93,22 @@ static void all_steps_tasks_and_revocations_are_reported_once(void **state)
     assert_int_equal(count_at(response, "revoked"), 239);
 }
 
+static void a_revoked_step_holds_up_its_queue_until_its_report(void **state)
+{
+    (void)state;
+    const struct bytes first = start("{ a: { call: work } }");
+    (void)ask("'start', 'definition': 'd', 'workflowId': 'w', 'onConflict': 'queue'");
+    assert_int_equal(count_at(ask("'control', 'workflowId': 'w', 'action': 'cancel'"), "steps"), 0);
+
+    struct node_elements steps = node_elements_of(part_at(first, "steps"));
+    struct bytes step;
+    assert_true(node_element_next(&steps, &step));
+    const struct bytes response = try_ask(
+        text("'report', 'report': {'run': '%s', 'step': 1, 'fence': '%s', 'outcome': 'returned'}",
+             string_at(step, "run"), string_at(step, "fence")));
+    assert_int_equal(count_at(response, "steps"), 1);
+}
+
 static void the_worker_serves_any_number_of_step_types(void **state)
 {
     (void)state;
@@ -265,6 +281,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(all_steps_tasks_and_revocations_are_reported_once),
+        TEST(a_revoked_step_holds_up_its_queue_until_its_report),
         TEST(the_worker_serves_any_number_of_step_types),
         TEST(the_clock_skips_expiries_and_never_runs_backwards),
         TEST(a_report_keeps_its_outcome_and_the_options_of_its_error),

@@ -153,6 +153,7 @@ class Sandbox:
         """Let time pass, and run everything that becomes due."""
         until = self._now + milliseconds(duration)
         self._steps_left = _STEPS_MAX
+        self._serve_all()  # An exception may have left steps behind.
         while self._now < until:
             self._report_defects()
             self._ask("advance", until=until)
@@ -257,6 +258,8 @@ class Sandbox:
         try:
             if job.reports_its_stop:
                 self._ask("report", report=json.loads(job.encode_report("returned")))
+            else:  # A worker would stop listing the step, which frees its places.
+                self._ask("lose", fence=job.step.fence)
         except PawlError as error:
             if error.code != "STALE":
                 raise

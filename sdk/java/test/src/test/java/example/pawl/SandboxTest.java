@@ -143,6 +143,14 @@ class SandboxTest {
   }
 
   @Test
+  void aResultThatIsCutInsideAnEmojiFailsItsStep(Sandbox box) {
+    var cut = new StepType<Integer, String>("cut") {};
+    box.handle(cut, (input, step) -> "🎉".substring(0, 1));
+    var run = start(box, (ctx, input) -> ctx.start(cut, 0).get());
+    assertEquals("INCIDENT_OPEN", assertThrows(PawlException.class, run::result).code());
+  }
+
+  @Test
   void aStateCanHaveAGenericType(Sandbox box) {
     var run =
         start(

@@ -42,7 +42,7 @@ public final class Failures {
   }
 
   /** Fails a step whose handler has succeeded. An older cluster recognises the title. */
-  static StepException undeliverable(String detail) {
+  public static StepException undeliverable(String detail) {
     return new StepException("runtime", detail)
         .title("Undeliverable result")
         .effect(StepEffect.DONE)

@@ -121,6 +121,7 @@ public final class Sandbox implements AutoCloseable {
   public void skip(Duration duration) {
     long until = engine.nowMs() + duration.toMillis();
     stepsLeft = STEPS_MAX;
+    serveAll(); // An exception may have left steps behind.
     do {
       engine.advance(until);
       serveAll();

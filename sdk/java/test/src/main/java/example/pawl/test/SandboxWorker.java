@@ -188,10 +188,19 @@ final class SandboxWorker implements AutoCloseable {
     } else if (attempt.step.isDetached()) {
       report(step, "detached", Values.object());
     } else {
-      report(
-          step,
-          "completed",
-          Values.object().set("output", Values.encode(codecFor(step), attempt.output)));
+      complete(step, Values.encode(codecFor(step), attempt.output));
+    }
+  }
+
+  /** A result that pawl rejects fails its step, as it does in a worker. */
+  private void complete(JsonNode step, JsonNode output) {
+    try {
+      report(step, "completed", Values.object().set("output", output));
+    } catch (PawlException e) {
+      if (!Set.of("INVALID", "LIMIT").contains(e.code())) {
+        throw e;
+      }
+      fail(step, Failures.undeliverable("the handler's result was rejected: " + e.getMessage()));
     }
   }
 
