@@ -1,0 +1,1 @@
+"""Generates functions from pairs of features, runs them in each sandbox, and judges them."""
