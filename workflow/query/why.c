@@ -717,6 +717,23 @@ static enum pawl_error failure_tell(struct search *search)
     return repairs_for_failure(&search->adviser, failed, wait);
 }
 
+/* The waits of such a run look like any others, so the first one mentions the cancel. */
+static enum pawl_error kept_cancel_tell(struct search *search)
+{
+    const struct run_row *row = &search->run->row;
+    if (!row->is_cancel_kept || row->is_cancel_deferred || row->is_cancelling || search->count == 0)
+        return PAWL_OK;
+
+    struct buffer *out = search->query->scratch;
+    struct bytes *clauses = &search->waits[0].signals;
+    const struct bytes clause =
+        BYTES_LITERAL("; a cancel is kept, so the workflow does not continue as a new run");
+    const size_t begin = out->size;
+    buffer_append(out, clauses->data, clauses->size);
+    buffer_append(out, clause.data, clause.size);
+    return query_answer_take(search->query, begin, clauses);
+}
+
 /* ---- from the journal ---- */
 
 /* The error that was told last before event number `end` of the record. */
@@ -851,6 +868,7 @@ enum pawl_error query_why(struct query *query, const struct query_run *run,
     }
     for (size_t i = 0; i < search.count; i++)
         search.waits[i].omits_cancel = search.adviser.omits_cancel;
+    TRY(kept_cancel_tell(&search));
     TRY(journal_ask(&search));
     struct why why = {.namespace_name = run->row.namespace_name,
                       .workflow_id = run->row.workflow_id,

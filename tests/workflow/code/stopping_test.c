@@ -339,6 +339,17 @@ static void a_late_cancel_ends_the_loop_at_its_continuation(void **state)
     SHOWS("w", "[.status, .cancelKept, .unknownSteps]", "['cancelled',null,null]");
 }
 
+static void why_mentions_a_kept_cancel_once(void **)
+{
+    const char *mentions = "[.waits[].says | select(contains(\"a cancel is kept\"))] | length";
+    turn("w", START WORK(1, COMMITS), "");
+    carry("w", 1, RESULT(1) SLEEP(2) WORK(3, ""));
+    assert_string_equal(driver_why("w", mentions), "0");
+
+    cancel_and_keep("w");
+    assert_string_equal(driver_why("w", mentions), "1");
+}
+
 static void a_deferred_cancel_is_kept_too(void **state)
 {
     (void)state;
@@ -442,6 +453,7 @@ int main(void)
         CASE(a_catch_waits_but_another_branch_does_not),
         CASE(a_failed_run_loses_the_compensation_of_its_stopped_child),
         CASE(a_late_cancel_ends_the_loop_at_its_continuation),
+        CASE(why_mentions_a_kept_cancel_once),
         CASE(a_deferred_cancel_is_kept_too),
         CASE(a_run_that_returns_completes_despite_a_kept_cancel),
         CASE(a_kept_cancel_reaches_a_committing_child_that_repeats),
