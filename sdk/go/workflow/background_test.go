@@ -33,6 +33,16 @@ func TestAJobSleepsUntilATimeAndMayFail(t *testing.T) {
 	equal(t, "48h0m0s", run.box.Elapsed())
 }
 
+func TestAnUndeliverableInputFailsAJobThatNeverReadsItsFuture(t *testing.T) {
+	job := subject
+	job.MayFail = true
+	run := beginAs(t, job, func(ctx *workflow.Context) (any, error) {
+		work.Start(ctx, "cut \xf0")
+		return nil, nil
+	})
+	run.fails("WORKFLOW_FAILED", "not valid UTF-8")
+}
+
 func TestAMistypedInputFailsAJob(t *testing.T) {
 	job := workflow.Function[int, int]{Name: "job", Version: "1.0.0", MayFail: true}
 	worker := pawl.NewWorker(pawl.WorkerOptions{})

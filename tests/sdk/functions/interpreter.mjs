@@ -68,7 +68,7 @@ const instructions = {
   inflate: ({ name, bytes }, { ctx }) =>
     name === 'continue'
       ? ctx.continueWith([{ op: 'note', label: 'x'.repeat(bytes) }])
-      : pawl.step('work')('x'.repeat(bytes)),
+      : pawl.step('work')(bytes ? 'x'.repeat(bytes) : 'cut 🎉'.slice(0, 5)),
   continue: ({ do: block }, { ctx }) => ctx.continueWith(() => block),
 
   async repeat({ count, do: block }, frame) {
@@ -154,11 +154,14 @@ async function run(block, frame) {
   }
 }
 
-const program = pawl.workflow('program', '1.0.0', async (ctx, block) => {
+async function interpret(ctx, block) {
   const notes = [];
   await run(block, { ctx, notes, scopes: {}, index: 0 });
   return notes;
-});
+}
+
+const mayFail = Boolean(process.env.INTERPRETER_JOB);
+const program = pawl.workflow('program', '1.0.0', interpret, { mayFail });
 
 const [warnings, logs] = [[], []];
 const logger = {

@@ -7,6 +7,7 @@ import inspect
 import json
 import logging
 import queue
+import os
 import sys
 import time
 import types
@@ -113,7 +114,7 @@ class Frame:
         self.ctx.continue_with(lambda: it['do'])
 
     async def do_inflate(self, it):
-        text = 'x' * it['bytes']
+        text = 'x' * it.get('bytes', 0) or 'cut \ud83c'
         if it['name'] == 'continue':
             self.ctx.continue_with([{'op': 'note', 'label': text}])
         await pawl.step('work')(text)
@@ -201,7 +202,7 @@ class Frame:
             self.notes.append('timeout')
 
 
-@pawl.function('program', '1.0.0')
+@pawl.function('program', '1.0.0', may_fail=bool(os.environ.get('INTERPRETER_JOB')))
 async def program(ctx, block):
     frame = Frame(ctx, [], {})
     await frame.run(block)

@@ -9,16 +9,18 @@ from conformance.scenarios import CANCEL, HOUR, Scenario, guarded, hold, op, par
 
 
 @pytest.fixture(scope='module', params=peers.LANGUAGES)
-def worker(request):
+def workers(request):
     with contextlib.ExitStack() as stack:
-        yield stack.enter_context(peers.interpreter(request.param))
+        yield {is_job: stack.enter_context(peers.interpreter(request.param, is_job=is_job))
+               for is_job in (False, True)}
 
 
 @pytest.fixture
-def play(request, worker):
+def play(request, workers):
     def play(*program, client=(), may_fail=True, **options):
-        return Run(request.config.option.build, [worker], Scenario(list(program), None, client),
-                   Fault.EVICTION, may_fail=may_fail, **options)
+        return Run(request.config.option.build, [workers[may_fail]],
+                   Scenario(list(program), None, client), Fault.EVICTION,
+                   may_fail=may_fail, **options)
     return play
 
 
@@ -119,6 +121,21 @@ def test_an_undeliverable_output_fails_a_job_and_stops_another_function(play, sp
 
     assert (plain.outcome.status, plain.outcome.effects) == ('paused', ['hold a'])
     assert cause in str(plain.incidents)
+
+
+@pytest.mark.parametrize('size', [{}, {'bytes': 1_100_000}], ids=['cut', 'large'])
+def test_an_undeliverable_input_fails_a_job_and_stops_another_function(play, size):
+    program = hold('a'), guarded(op('inflate', name='step', **size), then=[step('unlock')])
+    job = play(*program)
+    assert (job.outcome.status, needs_operator(job)) == (FAILED, False), job.incidents
+    assert job.outcome.effects == ['hold a', 'unlock', 'undo hold a']
+    assert job.error['title'] == 'Undeliverable input'
+
+    assert play(*program, may_fail=False).outcome.status == 'paused'
+
+
+def test_a_job_sends_an_input_that_is_almost_too_large(play):
+    assert play(op('inflate', name='step', bytes=1_048_000)).outcome.status == 'completed'
 
 
 def test_a_cut_character_in_the_state_stops_nothing(play):

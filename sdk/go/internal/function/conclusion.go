@@ -38,6 +38,10 @@ func (e *Execution) forbidIgnoredContinuation() {
 
 // conclude issues the command that ends the run, unless the function's end opens an incident.
 func (e *Execution) conclude(output any, err error) {
+	if err == nil || isOnly(err, ErrContinued) {
+		err = cmp.Or(e.unreadWithheld(), err)
+	}
+
 	last := &Event{Command: "return"}
 	switch {
 	case e.IsCancelled && (err == nil || errors.Is(err, ErrCancelled) || mayFail(err)):

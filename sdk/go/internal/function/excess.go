@@ -1,11 +1,13 @@
 package function
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 
+	"pawl.example/pawl"
 	"pawl.example/pawl/internal/bridge"
 )
 
@@ -14,6 +16,8 @@ import (
 const commandBytesMax = 6 << 20
 
 const outputBytesMax = commandBytesMax - 64<<10
+
+const valueBytesMax, valuePartsMax = 1 << 20, 131_072
 
 var subjects = map[string]string{
 	"continue":   "the input of the continuation",
@@ -37,6 +41,60 @@ func (e *Execution) encodeOutput(output any) (value json.RawMessage, undeliverab
 			"pass large data by reference", len(text))
 	}
 	return text, ""
+}
+
+// inputObstacle takes the results of Encode, and returns why that data cannot be delivered, or "".
+func inputObstacle(text json.RawMessage, err error) string {
+	switch {
+	case errors.Is(err, bridge.ErrInvalidString):
+		return "a string that is not valid UTF-8; cut text between characters, or send bytes as a " +
+			"[]byte"
+	case err == nil && len(text) > valuePartsMax && isTooLarge(text):
+		return "more than 1 MiB or 131,072 values; pass large data by reference"
+	}
+	return ""
+}
+
+// isTooLarge compares a lower bound, because a replay must repeat every value that a cluster has
+// stored.
+func isTooLarge(text json.RawMessage) bool {
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	for parts, size := 0, 0; parts <= valuePartsMax && size+parts <= valueBytesMax; {
+		token, err := decoder.Token()
+		if err != nil {
+			return false
+		}
+		if token != json.Delim(']') && token != json.Delim('}') {
+			content, _ := token.(string)
+			parts, size = parts+1, size+len(content)
+		}
+	}
+	return true
+}
+
+// withhold ends the future of an operation whose input is undeliverable. Its error fails the job.
+func (e *Execution) withhold(f *Future, obstacle string) {
+	detail := fmt.Sprintf("the input of %s has %s", f.Name, obstacle)
+	if f.PauseOnError { // The function may drop this error.
+		e.Abort("%s", detail)
+	}
+
+	e.resolve(f, &pawl.StepError{
+		Type: "validation", Status: 400, Title: "Undeliverable input",
+		Detail: f.source + ": " + detail,
+	})
+	e.withheld = append(e.withheld, f)
+}
+
+// unreadWithheld returns such an error if the function has not read it. The cluster knows nothing
+// of that operation, and would let the run complete.
+func (e *Execution) unreadWithheld() error {
+	for _, f := range e.withheld {
+		if !f.isRead {
+			return f.Err
+		}
+	}
+	return nil
 }
 
 // encodeState replaces invalid UTF-8, because the state is only displayed.

@@ -50,6 +50,8 @@ type operations struct {
 	open map[int]*Future
 	// unread has the errors and the reversible results that the function has not read.
 	unread map[int]*Future
+	// withheld has the futures whose input was undeliverable.
+	withheld []*Future
 
 	lastID, lastOrder int
 	errors            int // counts the futures that have ended with one
@@ -80,7 +82,13 @@ func (e *Execution) Start(command *Event, handling Handling) *Future {
 		Name: cmp.Or(command.Name, command.Command), Handling: handling,
 		kind: command.Command, source: e.source,
 	}
-	if e.admit(f) {
+	if !e.admit(f) {
+		return f
+	}
+
+	if command.Undeliverable != "" {
+		e.withhold(f, command.Undeliverable)
+	} else {
 		e.send(f, command)
 	}
 	return f

@@ -59,9 +59,19 @@ func (e *Execution) checkWhole(subject string, value any) {
 	}
 }
 
-// WithArguments sets the arguments of a command, or opens an incident.
+// WithArguments sets the arguments of a command, or opens an incident. In a job, data that cannot
+// be delivered sets Undeliverable instead, for Start.
 func (e *Execution) WithArguments(command *Event, subject string, value any) *Event {
-	command.Arguments = e.EncodeWhole(subject, value)
+	text, err := Encode(value)
+	if e.definition.MayFail {
+		if command.Undeliverable = inputObstacle(text, err); command.Undeliverable != "" {
+			return command
+		}
+	}
+
+	e.checkEncoded(subject, err)
+	e.checkWhole(subject, value)
+	command.Arguments = text
 	command.Origin = exact.OriginOf(value)
 	return command
 }

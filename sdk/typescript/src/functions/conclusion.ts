@@ -1,5 +1,6 @@
 /** Decides when a function has finished, and which command or incident ends its run. */
 import { messageOf, nameOf, type Problem, StepError } from '../errors.js';
+import { CutTextError } from '../json.js';
 import {
   ContinuedError,
   isCancellation,
@@ -8,7 +9,7 @@ import {
   StepFailedError,
   WorkflowCodeError,
 } from './errors.js';
-import { outputMembers } from './excess.js';
+import { outputMembers, undeliverableInput } from './excess.js';
 import type { Execution } from './execution.js';
 import type { Command, Input } from './protocol.js';
 import type { Scope } from './scope.js';
@@ -247,6 +248,9 @@ export class Conclusion {
       (type) => error instanceof type,
     );
     if (error instanceof StepError) return problemOf(error);
+    if (error instanceof CutTextError && this.#execution.workflow['~function'].mayFail) {
+      return problemOf(undeliverableInput(error.message));
+    }
     if (isCancellation(error) && this.isCancelled) return {};
     if (!(error instanceof StepFailedError)) {
       if (isListed) return problemOf(new StepError(messageOf(error), { title: nameOf(error) }));

@@ -11,6 +11,7 @@ import { Conclusion } from './conclusion.js';
 import { Context } from './context.js';
 import { Effects } from './effects.js';
 import { CancelledError, rejectionOf, StepFailedError, WorkflowCodeError } from './errors.js';
+import { checkJobInput } from './excess.js';
 import { type Fields, fieldsOfValidator } from './fields.js';
 import { runAlone, whenDrained } from './idle.js';
 import { Mailbox } from './mailbox.js';
@@ -187,6 +188,7 @@ export class Execution {
   /** Issues a command that has a result. */
   operate(scope: Scope, command: Command, options: OperationOptions = {}): Promise<unknown> {
     const { timer, inline, isReversible, waitForStopMs } = options;
+    if (this.workflow['~function'].mayFail) checkJobInput(command);
     return this.#wait(scope, timer, undefined, (wait) => {
       const id = this.#open(command, wait, options);
       if (this.conclusion.isCancelled) this.#checkShielded(scope, command);

@@ -58,6 +58,7 @@ interface Internals {
   readonly body: (ctx: Context, input: never) => PromiseLike<unknown>;
   readonly versions: readonly string[];
   readonly failOn: readonly ErrorClass[];
+  readonly mayFail: boolean;
   readonly calls: readonly AnyStep[];
   readonly source: string;
   /** The source line of each step name. */
@@ -210,6 +211,7 @@ export function workflow<Input, Output>(
     body,
     versions: [version, ...also],
     failOn,
+    mayFail: options.mayFail ?? false,
     calls,
     source: callerOf(workflow),
     sources: new Map(),

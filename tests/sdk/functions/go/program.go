@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"log"
+	"os"
 	"strconv"
 	"strings"
 	"time"
@@ -30,7 +31,9 @@ type instruction struct {
 }
 
 var (
-	program     = workflow.Function[block, []any]{Name: "program", Version: "1.0.0"}
+	program = workflow.Function[block, []any]{
+		Name: "program", Version: "1.0.0", MayFail: os.Getenv("INTERPRETER_JOB") != "",
+	}
 	errRejected = errors.New("no")
 )
 
@@ -95,7 +98,7 @@ func (m *machine) execute(in instruction, index int) (err error) {
 	case "continue":
 		return m.ctx.ContinueWith(in.Do)
 	case "inflate":
-		text := strings.Repeat("x", in.Bytes)
+		text := cmp.Or(strings.Repeat("x", in.Bytes), "cut 🎉"[:5])
 		if in.Name == "continue" {
 			return m.ctx.ContinueWith([]object{{"op": "note", "label": text}})
 		}

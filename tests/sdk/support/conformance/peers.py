@@ -39,7 +39,7 @@ def engine(build):
     return Peer([f'{build}/bin/pawl', 'def', 'simulate'])
 
 
-def interpreter(language, tree=ROOT):
-    """`tree` has the SDK."""
+def interpreter(language, tree=ROOT, is_job=False):
+    """`tree` has the SDK. With `is_job`, the function is declared as a job that may fail."""
     return Peer(INTERPRETERS[language], PYTHONPATH=f'{tree}/sdk/python/src',
-                INTERPRETER_SDK=f'{tree}/sdk/typescript')
+                INTERPRETER_SDK=f'{tree}/sdk/typescript', INTERPRETER_JOB='1' if is_job else '')

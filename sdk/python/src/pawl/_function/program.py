@@ -37,7 +37,7 @@ from pawl._function.errors import (
     leaves,
     problem_of,
 )
-from pawl._function.excess import CUT_OUTPUT, output_members
+from pawl._function.excess import CUT_OUTPUT, check_job_input, output_members, undeliverable_input
 from pawl._function.late_work import LateWork, is_reversible
 from pawl._function.loop import Loop
 from pawl._function.losers import Losers, Work
@@ -395,7 +395,10 @@ class Program:
             command = {"command": "continue", "value": value, "source": error.source}
             self.operations.send(command | self._unread_members(), input)
         elif error:
-            self.operations.send({"command": "fail", "error": problem_of(leaves(error)[0])})
+            error = leaves(error)[0]
+            if self._is_cut_in_job(error):
+                error = undeliverable_input(str(defect(error, function._source)))
+            self.operations.send({"command": "fail", "error": problem_of(error)})
         else:
             output = self._root.result()
             command = {"command": "return", **self._output_members(output)}
@@ -412,10 +415,15 @@ class Program:
         return all(isinstance(error, StepFailed) and error in self._tolerated
                    for error in leaves(group))
 
+    def _is_cut_in_job(self, error: BaseException) -> bool:
+        return self._function._may_fail and isinstance(error, CutText)
+
     def _check_failure(self, group: BaseException) -> None:
         """Raise an error unless the function means to fail its run."""
         for error in leaves(group):
             if isinstance(error, (StepError, *self._function._fail_on)) or self._may_fail(error):
+                continue
+            if self._is_cut_in_job(error):
                 continue
             if not isinstance(error, StepFailed):
                 raise defect(error, self._function._source, group=group)
@@ -519,6 +527,8 @@ class Program:
         except (ValueError, TypeError) as error:
             self.loop.defects.append(f"{operation.source}: {error}")
             raise
+        if self._function._may_fail:
+            check_job_input(command)
         return command
 
     def _complete(

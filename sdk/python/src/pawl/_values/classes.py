@@ -17,7 +17,7 @@ from typing import Any
 from pawl._values.comparison import changes, class_of, is_own_class
 from pawl._values.conversion import convert
 from pawl._values.differences import bare
-from pawl._values.encoding import to_json
+from pawl._values.encoding import CutText, to_json
 from pawl._values.records import hints, is_record, is_typed_dict, item_hints, parts
 
 _REMEDY = "declare a union of the classes, and give each a field of its own Literal type"
@@ -100,5 +100,6 @@ def to_checked_json(value: Any, target: Any, subject: str) -> Any:
         data = to_json(value, target)
         check_classes(value, data, target)
     except ValueError as error:
-        raise ValueError(f"{subject} {error}") from None
+        kind = CutText if isinstance(error, CutText) else ValueError
+        raise kind(f"{subject} {error}") from None
     return data

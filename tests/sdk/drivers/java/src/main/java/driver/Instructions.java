@@ -6,6 +6,7 @@ import example.pawl.StepType;
 import example.pawl.function.CancelledException;
 import example.pawl.function.ChildOptions;
 import example.pawl.function.EventType;
+import example.pawl.function.FunctionOptions;
 import example.pawl.function.Retry;
 import example.pawl.function.SignalType;
 import example.pawl.function.StepFailedException;
@@ -31,7 +32,13 @@ import tools.jackson.databind.JsonNode;
 /** The function of the conformance suite. tests/sdk/functions/README.md describes its programs. */
 record Instructions(WorkflowContext ctx, List<Object> notes, Map<String, Branch> named, int index) {
   static final WorkflowFunction<JsonNode, List<Object>> PROGRAM =
-      new WorkflowFunction<>("program", "1.0.0", Instructions::program) {};
+      new WorkflowFunction<>(
+          "program",
+          "1.0.0",
+          Instructions::program,
+          "1".equals(System.getenv("INTERPRETER_JOB"))
+              ? new FunctionOptions().mayFail()
+              : new FunctionOptions()) {};
   private static final StepType<Object, Object> UNDO = new StepType<>("undo") {};
   private static final StepType<String, Object> WORK =
       new StepType<>(
@@ -86,7 +93,8 @@ record Instructions(WorkflowContext ctx, List<Object> notes, Map<String, Branch>
       case "reject" -> throw new Rejection();
       case "continue" -> ctx.continueWith(block);
       case "inflate" -> {
-        String large = "x".repeat(it.get("bytes").asInt());
+        String large =
+            it.has("bytes") ? "x".repeat(it.get("bytes").asInt()) : "cut 🎉".substring(0, 5);
         if (text(it, "name").equals("continue")) {
           ctx.continueWith(List.of(Map.of("op", "note", "label", large)));
         }

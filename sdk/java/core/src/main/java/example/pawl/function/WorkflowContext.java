@@ -127,7 +127,10 @@ public final class WorkflowContext {
       @Nullable Object input,
       Operation.Policy policy,
       Operation.Decoder decoder) {
-    command.set("arguments", program.encode(input));
+    String name = command.path("name").asString();
+    command.set(
+        "arguments",
+        function.isJob() ? program.encodeJobInput(name, input) : program.encode(input));
     return future(program.operations().start(command, input, policy, decoder));
   }
 

@@ -1,7 +1,12 @@
 package example.pawl.internal.function;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import example.pawl.StepException;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Json;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -17,7 +22,43 @@ final class Excess {
   /** A turn has up to 2 MiB, and other members too. */
   private static final int OUTPUT_BYTES_MAX = (2 << 20) - (64 << 10);
 
+  private static final int VALUE_BYTES_MAX = 1 << 20;
+  private static final int VALUE_PARTS_MAX = 131_072;
+
   private Excess() {}
+
+  static void checkJobInput(String operation, byte[] json) {
+    String cause;
+    if (json.length > VALUE_PARTS_MAX && isTooLarge(Values.parse(json))) {
+      cause = "more than 1 MiB or 131,072 values; pass large data by reference";
+    } else if (Json.repair(json) != json) {
+      cause = "a string that is cut inside a character; cut text between characters";
+    } else {
+      return;
+    }
+
+    String detail = Defects.caller() + ": the input of " + operation + " has " + cause;
+    throw new StepException("validation", detail).status(400).title("Undeliverable input");
+  }
+
+  /** Compares a lower bound, because a replay must repeat every value that a cluster has stored. */
+  private static boolean isTooLarge(JsonNode value) {
+    List<JsonNode> nodes = new ArrayList<>(List.of(value));
+    long size = 0;
+    long keys = 0;
+    for (int i = 0; i < nodes.size(); i++) {
+      JsonNode node = nodes.get(i);
+      size += node.isString() ? node.asString().getBytes(UTF_8).length : 0;
+      for (String key : node.propertyNames()) {
+        size += key.getBytes(UTF_8).length;
+        keys++;
+      }
+      nodes.addAll(node.values());
+    }
+
+    long parts = nodes.size() + keys;
+    return parts > VALUE_PARTS_MAX || size + parts > VALUE_BYTES_MAX;
+  }
 
   /** Completes a return. Without an output, the cluster fails a job, and stops other functions. */
   static ObjectNode withOutput(ObjectNode command, byte[] json) {

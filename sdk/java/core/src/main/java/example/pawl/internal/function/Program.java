@@ -329,6 +329,13 @@ public final class Program {
     return Values.unparsed(write(value));
   }
 
+  /** The same, but throws the error that fails a job if the cluster cannot store the value. */
+  public JsonNode encodeJobInput(String operation, @Nullable Object value) {
+    byte[] json = write(value);
+    Excess.checkJobInput(operation, json);
+    return Values.unparsed(json);
+  }
+
   byte[] write(@Nullable Object value) {
     if (value instanceof WorkflowFuture) {
       throw misuse("a future is not a value; call its get()");
