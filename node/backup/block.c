@@ -9,7 +9,7 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
-#include "proto/text/backup_annex.h"
+#include "proto/files/backup_annex.h"
 
 enum {
     MAGIC = 0x42776170, /* "pawB" */

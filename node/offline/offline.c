@@ -15,9 +15,9 @@
 #include "node/offline/store_identity.h"
 #include "node/storage/storage.h"
 #include "node/storage/takeover.h"
+#include "proto/files/files_credential.h"
 #include "proto/messages/issued.h"
 #include "proto/messages/key_text.h"
-#include "proto/text/files_credential.h"
 #include "proto/value/counted.h"
 
 enum { PATH_BYTES = 4096, RECEIPT_BYTES = 512 };

@@ -233,7 +233,9 @@ static void put_cluster(struct buffer *out, const struct replica *replica)
     pack_pair_string(out, "clusterKey", bytes_string(text));
 
     /* By these, an outbox finds the rows that a restore has lost. */
-    const size_t count = replica_ancestors(replica).size / sizeof(struct id128);
+    size_t count = 0;
+    while (count < FORMER_CLUSTERS_MAX && !id128_is_none(replica->former_clusters[count]))
+        count++;
     if (count == 0)
         return;
     pack_text(out, "formerClusters");

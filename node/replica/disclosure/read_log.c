@@ -2,7 +2,7 @@
 
 #include "node/replica/base/partition.h"
 #include "node/replica/sessions/callers.h"
-#include "proto/text/files_credential.h"
+#include "proto/files/files_credential.h"
 #include "workflow/privacy/redact.h"
 
 struct logged_kind {

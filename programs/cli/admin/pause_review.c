@@ -8,7 +8,7 @@
 #include "programs/common/shell/session.h"
 #include "proto/base/array.h"
 #include "proto/base/http_method.h"
-#include "proto/text/files_credential.h"
+#include "proto/files/files_credential.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/calls/repetition.h"
 #include "workflow/definition/definition.h"

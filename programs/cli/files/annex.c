@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "proto/text/backup_annex.h"
+#include "proto/files/backup_annex.h"
 #include "runtime/bounded.h"
 
 enum { HEAD_BYTES = 16, CHUNK_BYTES = 64 << 10, POLL_MS = 1000 };

@@ -9,8 +9,8 @@
 #include "programs/cli/files/references.h"
 #include "programs/common/draft/file_draft.h"
 #include "programs/common/resources/document.h"
+#include "proto/files/files_credential.h"
 #include "proto/messages/peer_messages.h"
-#include "proto/text/files_credential.h"
 
 enum { PAGE_CREDENTIALS = 1000, CURSOR_BYTES = 256 };
 

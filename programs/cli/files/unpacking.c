@@ -8,7 +8,7 @@
 
 #include "programs/cli/files/staging.h"
 #include "programs/common/resources/document.h"
-#include "proto/text/backup_annex.h"
+#include "proto/files/backup_annex.h"
 
 struct unpacking {
     struct annex_reader *reader;

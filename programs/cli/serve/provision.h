@@ -6,7 +6,7 @@
 #include "client/pawl.h"
 #include "programs/cli/serve/plan.h"
 #include "programs/cli/serve/record.h"
-#include "proto/text/files_credential.h"
+#include "proto/files/files_credential.h"
 
 struct provision {
     struct plan *plan;

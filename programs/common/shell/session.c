@@ -11,7 +11,7 @@
 #include "client/lib/answer.h"
 #include "client/open.h"
 #include "programs/common/shell/context_files.h"
-#include "programs/common/shell/sdk_token.h"
+#include "programs/common/shell/sdk/token.h"
 #include "proto/reasons/reasons.h"
 #include "runtime/log.h"
 

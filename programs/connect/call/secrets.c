@@ -13,7 +13,7 @@
 #include "proto/base/text_place.h"
 #include "proto/base/utf8.h"
 #include "proto/text/callback_token.h"
-#include "proto/text/files_guard.h"
+#include "proto/files/files_guard.h"
 #include "runtime/bounded.h"
 #include "proto/text/json.h"
 

@@ -3,6 +3,7 @@
 #include <ctype.h>
 
 #include "programs/connect/call/values.h"
+#include "programs/connect/model/finish.h"
 #include "programs/connect/model/message_text.h"
 #include "proto/base/limits.h"
 #include "proto/value/counted.h"
@@ -24,17 +25,6 @@ struct usage completion_usage(struct bytes response)
     const uint64_t output = count_of(usage, "completion_tokens");
     const uint64_t total = count_of(usage, "total_tokens");
     return (struct usage){input, output, total > input + output ? total : input + output};
-}
-
-/* Servers have many words for an incomplete answer, so only those for a complete one count. */
-bool finish_is_complete(struct bytes reason)
-{
-    for (const char *const *word =
-             NAMES("", "stop", "tool_calls", "eos", "eos_token", "end_turn", "stop_sequence");
-         *word != NULL; word++)
-        if (bytes_equal(reason, bytes_string(*word)))
-            return true;
-    return false;
 }
 
 static enum pawl_error finish_check(struct call *call, struct bytes reason)

@@ -18,7 +18,6 @@ struct completion {
 
 /* A count that the response does not have is 0. */
 struct usage completion_usage(struct bytes response);
-bool finish_is_complete(struct bytes reason);
 /* Fails the call unless `response` has a complete answer. Leaves `value` empty. */
 MUST_USE enum pawl_error completion_read(struct call *call, struct bytes response,
                                          struct completion *completion_out);

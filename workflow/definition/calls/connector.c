@@ -1,8 +1,8 @@
 #include "workflow/definition/calls/connector.h"
 
+#include "proto/files/files_guard.h"
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
-#include "proto/text/files_guard.h"
 #include "workflow/definition/calls/argument_map.h"
 #include "workflow/definition/calls/shape.h"
 #include "workflow/definition/read/compile.h"

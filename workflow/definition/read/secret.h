@@ -23,7 +23,7 @@ MUST_USE enum pawl_error compile_secret_use(struct compile *compile, struct byte
 enum pawl_error compile_secret_misplaced(const struct compile *compile, struct bytes node);
 /* `secrets` for a map of arguments that has any. */
 MUST_USE enum pawl_error compile_secret_places(struct compile *compile, struct template *arguments);
-/* Adds a secret of proto/text/files_guard.h to a map of arguments. */
+/* Adds a secret of proto/files/files_guard.h to a map of arguments. */
 MUST_USE enum pawl_error compile_files_guard(struct compile *compile, struct bytes name,
                                              struct template *arguments);
 /* Adds a member with a constant value to a map of arguments. */

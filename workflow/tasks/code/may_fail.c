@@ -1,11 +1,7 @@
 #include "workflow/tasks/code/may_fail.h"
 
 #include "proto/messages/peer_messages.h"
-#include "proto/messages/remote_messages.h"
-#include "proto/reasons/excess.h"
 #include "workflow/definition/calls/reads.h"
-#include "workflow/run/decision/decision.h"
-#include "workflow/run/decision/quota.h"
 #include "workflow/run/recovery/attempt.h"
 #include "workflow/tasks/code/tasks.h"
 
@@ -37,7 +33,7 @@ bool code_may_fail(const struct definition *definition, const struct code_operat
     return operation->is_harmless || !step_may_be_unrepeatable(operation->type, arguments);
 }
 
-static bool fails_for_results(const struct decide *decide, const struct run *run)
+bool code_fails_for_results(const struct decide *decide, const struct run *run)
 {
     return run->definition->may_fail && decide->context->level >= LEVEL_LOST_RESULTS;
 }
@@ -49,8 +45,9 @@ enum tolerance code_tolerance(const struct decide *decide, const struct run *run
         return operation->task == CODE_CHILD ? TOLERATES_CHILD : TOLERATES_STEP;
 
     /* Such a compensation needs no result, so the failing job reverses the step. */
-    return operation->compensates_unknown && fails_for_results(decide, run) ? TOLERATES_LOST_RESULT
-                                                                            : TOLERATES_NOTHING;
+    return operation->compensates_unknown && code_fails_for_results(decide, run)
+               ? TOLERATES_LOST_RESULT
+               : TOLERATES_NOTHING;
 }
 
 bool code_error_may_fail(struct bytes error, enum tolerance tolerance)
@@ -69,46 +66,4 @@ bool code_error_may_fail(struct bytes error, enum tolerance tolerance)
         break;
     }
     return false;
-}
-
-/* ---- the function's own output ---- */
-
-enum pawl_error code_output_admit(struct decide *decide, const struct run *run,
-                                  struct code_command *command, struct bytes *event)
-{
-    if (command->kind != COMMAND_RETURN || !fails_for_results(decide, run))
-        return PAWL_OK;
-
-    struct decision *decision = decide->decision;
-    const struct bytes answer = decision->answer;
-    const enum pawl_error error = wf_quota_payload(decide, run->row.namespace_name,
-                                                   "the output of the function", command->value);
-    if (error != PAWL_E_QUOTA_PAYLOAD)
-        return error;
-
-    command->value = value_null;
-    command->undeliverable = wf_text(decide, "%s", decision->diag.text);
-    decision->answer = answer;
-    decision->diag = (struct pawl_diag){.text = ""};
-    decision->reason = NO_REASON;
-    if (command->undeliverable.data == NULL)
-        return PAWL_E_NO_MEMORY;
-
-    const size_t begin = decide->scratch->size;
-    undeliverable_return_pack(command->undeliverable, decide->scratch);
-    return wf_scratch_take(decide, begin, event);
-}
-
-enum pawl_error code_output_error_make(struct decide *decide, const struct run *run,
-                                       struct bytes cause, struct bytes *error_out)
-{
-    if (!fails_for_results(decide, run))
-        return code_turn_reject(decide, "%.*s, and retry", (int)cause.size,
-                                (const char *)cause.data);
-
-    const size_t begin = decide->scratch->size;
-    pack_map(decide->scratch, 2);
-    pack_pair_string(decide->scratch, "title", BYTES_LITERAL(REPORT_UNDELIVERABLE));
-    pack_pair_string(decide->scratch, "detail", cause);
-    return wf_scratch_take(decide, begin, error_out);
 }

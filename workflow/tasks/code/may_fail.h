@@ -11,7 +11,7 @@
 #ifndef PAWL_WORKFLOW_TASKS_CODE_MAY_FAIL_H
 #define PAWL_WORKFLOW_TASKS_CODE_MAY_FAIL_H
 
-#include "workflow/tasks/code/command.h"
+#include "workflow/run/eval/run.h"
 
 /* Returns whether the argument applies to a new operation. */
 bool code_may_fail(const struct definition *definition, const struct code_operation *operation,
@@ -23,13 +23,7 @@ enum tolerance code_tolerance(const struct decide *decide, const struct run *run
                               const struct code_operation *operation);
 bool code_error_may_fail(struct bytes error, enum tolerance tolerance);
 
-/* Makes the output of a job undeliverable if it exceeds the namespace's quota, also in the
- * command's event. Ignores any other command. */
-MUST_USE enum pawl_error code_output_admit(struct decide *decide, const struct run *run,
-                                           struct code_command *command, struct bytes *event);
-/* Returns the error of a job whose output is undeliverable. Any other function stops, so that
- * corrected code can return again; then it rejects the turn. */
-MUST_USE enum pawl_error code_output_error_make(struct decide *decide, const struct run *run,
-                                                struct bytes cause, struct bytes *error_out);
+/* Returns whether an undeliverable result or output fails the run instead of pausing it. */
+bool code_fails_for_results(const struct decide *decide, const struct run *run);
 
 #endif

@@ -2,7 +2,9 @@
 
 #include "proto/messages/fence_text.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/messages/remote_messages.h"
 #include "proto/reasons/details.h"
+#include "proto/reasons/excess.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/attribute.h"
 #include "workflow/definition/read/node.h"
@@ -13,6 +15,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/permit.h"
+#include "workflow/run/decision/quota.h"
 #include "workflow/run/eval/attributes.h"
 #include "workflow/run/events/reply.h"
 #include "workflow/run/events/succession.h"
@@ -216,12 +219,56 @@ static enum pawl_error ending_ask(struct decide *decide, struct run *run, enum c
                                    : wf_value_add(decide, run, value, &code->ending_value);
 }
 
+/* Makes the output of a job undeliverable if it exceeds the namespace's quota, also in the
+ * command's event. Ignores any other command. */
+static enum pawl_error output_admit(struct decide *decide, const struct run *run,
+                                    struct code_command *command, struct bytes *event)
+{
+    if (command->kind != COMMAND_RETURN || !code_fails_for_results(decide, run))
+        return PAWL_OK;
+
+    struct decision *decision = decide->decision;
+    const struct bytes answer = decision->answer;
+    const enum pawl_error error = wf_quota_payload(decide, run->row.namespace_name,
+                                                   "the output of the function", command->value);
+    if (error != PAWL_E_QUOTA_PAYLOAD)
+        return error;
+
+    command->value = value_null;
+    command->undeliverable = wf_text(decide, "%s", decision->diag.text);
+    decision->answer = answer;
+    decision->diag = (struct pawl_diag){.text = ""};
+    decision->reason = NO_REASON;
+    if (command->undeliverable.data == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    const size_t begin = decide->scratch->size;
+    undeliverable_return_pack(command->undeliverable, decide->scratch);
+    return wf_scratch_take(decide, begin, event);
+}
+
+/* Returns the error of a job whose output is undeliverable. Any other function stops, so that
+ * corrected code can return again; then it rejects the turn. */
+static enum pawl_error output_error_make(struct decide *decide, const struct run *run,
+                                         struct bytes cause, struct bytes *error_out)
+{
+    if (!code_fails_for_results(decide, run))
+        return code_turn_reject(decide, "%.*s, and retry", (int)cause.size,
+                                (const char *)cause.data);
+
+    const size_t begin = decide->scratch->size;
+    pack_map(decide->scratch, 2);
+    pack_pair_string(decide->scratch, "title", BYTES_LITERAL(REPORT_UNDELIVERABLE));
+    pack_pair_string(decide->scratch, "detail", cause);
+    return wf_scratch_take(decide, begin, error_out);
+}
+
 static enum pawl_error return_apply(struct decide *decide, struct run *run,
                                     const struct code_command *command)
 {
     struct bytes error;
     if (command->undeliverable.size > 0) {
-        TRY(code_output_error_make(decide, run, command->undeliverable, &error));
+        TRY(output_error_make(decide, run, command->undeliverable, &error));
         return ending_ask(decide, run, ENDING_FAIL, error);
     }
 
@@ -248,7 +295,7 @@ static enum pawl_error command_apply(struct decide *decide, struct run *run, str
     struct code_command command;
     TRY(code_command_read(decide, run, *event, &command));
     if (run->reliving == NULL) {
-        TRY(code_output_admit(decide, run, &command, event));
+        TRY(output_admit(decide, run, &command, event));
         TRY(code_command_permit(decide, run, &command));
     }
     postponed->unread = command.unread; /* only the last command can have it */

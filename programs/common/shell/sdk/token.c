@@ -1,4 +1,4 @@
-#include "programs/common/shell/sdk_token.h"
+#include "programs/common/shell/sdk/token.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-#include "programs/connect/http/decoder.h"
+#include "programs/connect/stream/decoder.h"
 
 #define ZLIB_CONST
 #include <brotli/decode.h>

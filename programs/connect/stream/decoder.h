@@ -2,8 +2,8 @@
  *
  * libcurl can do that, but fails on a value that it does not know. Servers send "UTF-8", "binary"
  * and "aws-chunked" with a plain body, and the response to a write cannot be requested again. */
-#ifndef PAWL_CONNECT_HTTP_DECODER_H
-#define PAWL_CONNECT_HTTP_DECODER_H
+#ifndef PAWL_CONNECT_STREAM_DECODER_H
+#define PAWL_CONNECT_STREAM_DECODER_H
 
 #include "proto/base/bytes.h"
 #include "proto/base/error.h"
