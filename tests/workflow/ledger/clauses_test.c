@@ -4,6 +4,7 @@
  * and `resent`. */
 #include <stdio.h>
 
+#include "proto/reasons/details.h"
 #include "proto/text/json.h"
 #undef WORK /* steps.h has its own */
 #include "tests/workflow/ledger/effects.h"
@@ -138,6 +139,31 @@ static void a_compensation_has_no_outcome(bool is_wrong)
     succeed("/a/");
     hidden_kind = is_wrong ? EV_STEP_COMPLETED : 0;
     succeed("/undo");
+}
+
+static void stop_keep(struct journal_event *event)
+{
+    if (event->kind == EV_CHILD_STOPPED)
+        event->detail = BYTES_LITERAL(DETAIL_COMPENSATION_KEPT);
+}
+
+/* The cancel takes the child's compensation back, because that of `x` comes first. */
+static void a_kept_compensation_of_a_child_has_no_outcome(bool is_wrong)
+{
+#define TIMED TASK("timed", "do: [ " CHILD("child", "part") " ], timeout: { after: PT1S }")
+    steps_deploy(STANDARD_HEAD("part", "1.0.0") DO(STEP("a", "") REST));
+    start(
+        PLAIN DO(FORK(GUARD(TIMED, "do: [ " COMPENSATE " ]") BLOCK("other", STEP("x", "") REST))));
+    succeed("/a/");
+    driver_advance_ms(1000);
+    driver_advance_ms(600000);
+    succeed("/x/");
+    operate(CONTROL_CANCEL);
+
+    falsify = is_wrong ? stop_keep : NULL;
+    succeed("/a/0/undo");
+    succeed("/x/0/undo");
+    STATUS("cancelled");
 }
 
 static void a_step_is_named_without_a_cause(bool is_wrong)
@@ -526,6 +552,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         REJECTS(a_completion_is_not_recorded, "hidden"),
         REJECTS(a_compensation_has_no_outcome, "interrupted"),
+        REJECTS(a_kept_compensation_of_a_child_has_no_outcome, "interrupted"),
         REJECTS(a_step_is_named_without_a_cause, "needless"),
         REJECTS(a_step_is_revoked_without_a_withdrawal, "needless"),
         REJECTS(another_effect_is_recorded, "misrecorded"),

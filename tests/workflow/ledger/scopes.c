@@ -185,6 +185,15 @@ static void command_follow(const struct book_page *page, const struct journal_ev
     }
 }
 
+/* A cancel can take back the compensation of a stopping child. It is not sent again if that child
+ * then leaves no work, which the child's own entries show. */
+static void child_stop_follow(const struct book_page *page, const struct journal_event *event)
+{
+    const bool is_kept = event->detail.size > 0;
+    for (struct book_entry *entry = page->run->entries; entry != NULL; entry = entry->next)
+        entry->is_undoing &= is_kept || !id128_equal(entry->child, event->session);
+}
+
 void book_scope_follow(const struct book_page *page, const struct journal_event *event)
 {
     const struct task *task = book_task_find(page->definition, event->task);
@@ -196,6 +205,8 @@ void book_scope_follow(const struct book_page *page, const struct journal_event 
         incident_follow(page, event);
     else if (event->kind == EV_INCIDENT_RESOLVED)
         resolution_follow(page, event);
+    else if (event->kind == EV_CHILD_STOPPED)
+        child_stop_follow(page, event);
     else if (task == NULL) /* of the version before a migration */
         return;
     else if (event->kind == EV_COMPENSATION_STARTED)
