@@ -480,7 +480,7 @@ def progress_bytes(shop, size):
     return is_taken(shop.post(f'workers/{worker}/progress', {'steps': [update]}))
 
 
-@stated('gateway.md', 'other JSON values of up to 64 KiB', 64 << 10)
+@stated('http-workers.md', 'A chunk has at most 64 KiB', 64 << 10)
 def chunk_bytes(shop, size):
     worker, step, _ = shop.take_step()
     update = {'fence': step['fence'], 'first': 0, 'chunks': ['x' * (size - 2)]}
