@@ -180,7 +180,7 @@ def test_an_edit_rejects_the_answers_to_what_was_shown(test, office):
 
 def test_an_edit_warns_of_a_task_that_cannot_follow(office):
     office.submit(REVIEW)
-    assert office.edit(iban='x' * 600)['warning']['reason'] == 'arguments-computed'
+    assert office.edit(iban='x' * 70_000)['warning']['reason'] == 'arguments-computed'
     assert office.task(office.mia)['show'] == 'old'
 
 
