@@ -25,7 +25,7 @@ test('a limit keeps its balance hidden, and sends back for a correction', async 
   await type(page, 'Value', '10.000');
   await expect(group(page, 'Condition 1')).toContainText('Read as 10.00 EUR');
   await type(page, 'Value', '10,000');
-  await expect(group(page, 'Condition 1')).toContainText('Enter a number such as 10000 or 10.000');
+  await expect(group(page, 'Condition 1')).toContainText('Enter 10000 for the thousands, or 10 if');
   await expect(problems(page)).toContainText('Enter a valid value for Rest');
   await type(page, 'Value', '10,000.50');
   await expect(group(page, 'Canvas')).toContainText('Rest is below 10 000.50 EUR');
