@@ -109,7 +109,7 @@ test('an analyst builds, tests and deploys an expense process, and a colleague a
     await pick(button(group(page, 'Case large'), 'Add a condition'), 'Start form', 'Amount');
     await expect(field(page, 'Comparison')).toHaveValue('is greater than');
     await type(page, 'Value', '1,000');
-    await expect(group(page, 'Case large')).toContainText('Enter a number');
+    await expect(group(page, 'Case large')).toContainText('two ways');
     await type(page, 'Value', '500');
     await button(page, /^Fit/).click();
     await expect(problems(page)).toHaveText('No problems');

@@ -31,7 +31,7 @@ test('a form and a search read values as a German page shows them', async ({ pag
   await expect(page.getByLabel('Checked')).toHaveValue('');
   await page.getByLabel('Checked').selectOption('Yes');
   for (const [label, wrong, cause, right, reading] of [
-    ['Amount', '1.250', /1250 or 1,25/, '1,250', /Read as 1,25/],
+    ['Amount', '1.250', /1250 .* or 1,25/, '1,250', /Read as 1,25/],
     ['Day', '0027-01-02', /four digits/, '2027-01-02', /2\. Januar 2027/],
     ['Deadline', '2027-03-28T02:30', /clocks change/, '2027-03-28T03:30', /03:30:00 UTC\+2/],
   ] as const) {
