@@ -258,37 +258,17 @@ uint64_t incident_cause(struct bytes definition, const struct incident_row *inci
     return hash_add(hash, incident->pointer);
 }
 
-/* Adds the words of a message, except for its IDs, numbers and addresses. */
-static uint64_t wording_add(uint64_t hash, struct bytes message)
-{
-    bool is_particular = false;
-    for (size_t begin = 0, end = 0; end <= message.size; end++) {
-        const uint8_t c = end < message.size ? message.data[end] : ' ';
-        is_particular |= (c >= '0' && c <= '9') || c == '@';
-        if (c > ' ')
-            continue;
-
-        if (!is_particular && end > begin)
-            hash = hash_add(hash, bytes_of(message.data + begin, end - begin));
-        is_particular = false;
-        begin = end + 1;
-    }
-    return hash;
-}
-
 uint64_t incident_error_cause(uint64_t cause, const struct incident_row *incident)
 {
-    /* Many errors differ only in their messages, and an earlier release recorded nothing else. */
-    const bool has_error =
-        incident->error_type.size > 0 || bytes_equal(incident->kind, BYTES_LITERAL("fault"));
+    /* An earlier release recorded only the message of a fault. */
+    const bool has_only_detail =
+        incident->error_type.size == 0 && bytes_equal(incident->kind, BYTES_LITERAL("fault"));
     uint8_t status[8];
     be64_put(status, incident->error_status);
 
     uint64_t hash = hash_add(cause, bytes_of(status, sizeof status));
     hash = hash_add(hash, incident->error_type);
-    hash = wording_add(hash, incident->error_title);
-    if (has_error)
-        hash = wording_add(hash, incident->detail);
+    hash = hash_add(hash, has_only_detail ? incident->detail : incident->error_title);
 
     /* The lowest bit always differs, so that the ID of a part is never that of the whole. */
     return cause ^ (hash >> 8 * CAUSE_PREFIX_BYTES | 1);

@@ -168,7 +168,7 @@ components:
           items: {$ref: '#/components/schemas/IncidentError'}
     IncidentError:
       type: object
-      description: The incidents of a cause whose errors differ only in IDs and numbers.
+      description: The incidents of a cause whose errors have the same type, status and title.
       required: [cause, count, detail, workflowId]
       properties:
         cause: {type: string, description: Selects these incidents wherever a cause is accepted.}

@@ -117,25 +117,6 @@ static void the_ten_most_frequent_errors_are_counted_over_all_pages(void **state
     assert_json(incidents(part, ".incidents | length"), "22");
 }
 
-static void errors_differ_by_their_words_but_not_by_their_numbers(void **state)
-{
-    static const char *const details[] = {
-        "account 17 is closed", "account B-4711 is closed", "account ada@example.com is closed",
-        "provider unavailable", "provider unavailable",
-    };
-    (void)state;
-    driver_deploy(SAFE_DO(CALL));
-    for (uint32_t i = 0; i < sizeof details / sizeof details[0]; i++) {
-        start(i + 1);
-        newest_fail((struct msg_fault){.status = 500,
-                                       .detail = bytes_string(details[i]),
-                                       .is_final = true,
-                                       .effect = EFFECT_NONE});
-    }
-
-    assert_json(incidents(bytes_of(NULL, 0), ".incidents[0].errors | map(.count)"), "[3,2]");
-}
-
 static void known_errors_are_still_counted_after_1000_distinct_ones(void **state)
 {
     (void)state;
@@ -460,7 +441,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(pages_of_events_mention_every_file_once),
         TEST(the_ten_most_frequent_errors_are_counted_over_all_pages),
-        TEST(errors_differ_by_their_words_but_not_by_their_numbers),
         TEST(known_errors_are_still_counted_after_1000_distinct_ones),
         TEST(definitions_after_the_first_1000_share_one_group_of_incidents),
         TEST(the_incidents_of_one_cause_are_counted_up_to_about_10000),
