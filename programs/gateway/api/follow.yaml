@@ -22,6 +22,10 @@ paths:
           in: header
           description: Overrides `after`.
           schema: {type: string, maxLength: 2048}
+        - name: token
+          in: query
+          description: A token of `createFollowToken`, in place of a credential.
+          schema: {type: string}
         - &children
           name: children
           in: query
@@ -29,10 +33,6 @@ paths:
             Also send the chunks and the progress of awaited children and their descendants. With a
             token, only the token decides.
           schema: {type: boolean}
-        - name: token
-          in: query
-          description: A token of `createFollowToken`, in place of a credential.
-          schema: {type: string}
       responses:
         '200':
           description: The events.
