@@ -68,13 +68,13 @@ def assert_whole(test, before):
     assert ask(test, 'incident ls')['causes'] == []
 
 
-def restore(test, backup, old):
+def restore(test, backup, old, options='--resume'):
     """Returns a node with the addresses of `old`, which is not started yet."""
     test.pawl_ok('backup', 'verify', backup)
     ports = (int(address.split(':')[1]) for address in (old.peer, old.client))
     node = Node(test, 'restored', test.path('restored'), *ports)
     addresses = f'--name {node.name} --peer {node.peer} --client {node.client}'
-    ask(test, f'backup restore --resume {backup} --data {node.data} {addresses}')
+    ask(test, f'backup restore {options} {backup} --data {node.data} {addresses}')
     return node
 
 

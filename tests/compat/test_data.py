@@ -64,7 +64,7 @@ def test_held_directory_and_backup_open_in_the_release(test, today, release):
     release.programs().use(test)
     test.pawl_ok('offline', 'check', '--data', node.data)
     node.pawld = test.pawld
-    for each in (node, restore(test, backup, node)):
+    for each in (node, restore(test, backup, node, options='')):  # the release does not pause
         each.start()
         after = read_everything(test)
         assert after.keys() == before.keys()

@@ -4,6 +4,7 @@ import ctypes
 import datetime
 import json
 import os
+import re
 import shutil
 
 import brokers
@@ -182,8 +183,17 @@ def test_mappings_remain_valid(test, today, release):
     test.environment['KAFKA_BROKERS'] = '127.0.0.1:1'
     for programs in (release.programs(), today):
         programs.use(test)
-        for path in (every, tree / 'examples/pipeline/kafka.yaml'):
-            test.pawl_ok('kafka', '--check', path)
+        test.pawl_ok('kafka', '--check', every)
+
+    # The release's example does not state its reuse policy, and is valid after the upgrade step.
+    example = tree / 'examples/pipeline/kafka.yaml'
+    rejected = test.pawl('kafka', '--check', example)
+    assert rejected.code == 2 and "needs 'onReuse'" in rejected.err
+    stated = re.sub(r'(?m)^( +)workflowId: .*\n', r'\g<0>\1onReuse: reject\n',
+                    example.read_text(), count=1)
+    shutil.copy(example.with_name('warehouse.yaml'), test.path('warehouse.yaml'))
+    test.pawl_ok('kafka', '--check', test.write('stated.yaml', stated))
+
     renamed = test.write('renamed.yaml', EVERY_KEY.replace('cursorTopic', 'positionTopic'))
     assert test.pawl('kafka', '--check', renamed).code == 2
 

@@ -9,9 +9,15 @@ from releases import JAVA_DRIVER, LAST, ROOT, SDKS, build_typescript, compile_ja
 
 JAVA = 'core/src/main/java/example/pawl'
 JACKSON_2 = 'com.fasterxml.jackson.databind.ObjectMapper'
+ID_OPTION = 'options?: { id?: string | undefined; } | undefined'
 # The facts that today's SDKs have given up. CHANGELOG.md has the step for each.
 INTENDED_BREAKS = {
     'python': ('has pawl.step(at_most_once): default False',),
+    # A conditional type is compared as text, and its options have gained the optional `startAt`.
+    'typescript': (
+        'has testing.Sandbox.start(1): undefined extends Input ? '
+        f'[input?: Fixed<Input> | undefined, {ID_OPTION}] : [input: Fixed<Input>, {ID_OPTION}]',
+    ),
     'java': (
         f'has JacksonCodec.JacksonCodec({JACKSON_2})',
         f'has JacksonCodec.JacksonCodec({JACKSON_2}): ',
