@@ -1,6 +1,6 @@
 #include "node/offline/store_identity.h"
 
-#include "proto/value/serve_record.h"
+#include "proto/records/serve_record.h"
 #include "proto/value/value.h"
 
 enum { VERSION_BYTES = 8 };

@@ -156,6 +156,8 @@ static bool put_head(struct writer *writer, const struct value_head *head)
     case VALUE_ARRAY:
     case VALUE_MAP:
         return put_open(writer, head);
+    case VALUE_HANDLE: /* the caller restores or summarises a large member first */
+        break;
     }
     return false;
 }

@@ -1,7 +1,7 @@
 /* Values: one msgpack value as bytes, the form in which payloads travel, rest and are evaluated.
  *
  * 1. A value is null, boolean, integer (int64 or uint64), float64, string (UTF-8), binary, array,
- *    or map with string keys. No extension types, no duplicate keys.
+ *    or map with string keys. No duplicate keys, and no extension type but a stored handle.
  * 2. value_check makes bytes from outside into a value; every other function here takes checked
  *    values, and still never reads past their end.
  * 3. Encoding is canonical: shortest integers, shortest heads, float64 always, negative zero kept,
@@ -25,6 +25,7 @@ enum value_kind {
     VALUE_BINARY,
     VALUE_ARRAY,
     VALUE_MAP,
+    VALUE_HANDLE, /* only in a stored value: handle.h */
 };
 
 /* The first part of one value: a scalar whole, or the head of an array or map. */
@@ -35,7 +36,7 @@ struct value_head {
         int64_t integer;
         uint64_t unsigned_integer;
         double real;
-        struct bytes bytes; /* string or binary: a view into the input */
+        struct bytes bytes; /* string, binary or handle: a view into the input */
         uint32_t count;     /* array: elements, map: pairs; they follow in the input */
     };
 };
@@ -52,8 +53,8 @@ static inline struct value_cursor value_cursor_of(struct bytes value)
                                  value.size == 0 ? value.data : value.data + value.size};
 }
 
-/* Read one head. PAWL_E_INVALID: truncated, an extension type, or a count that cannot fit into the
- * bytes that remain. The cursor does not move on an error. */
+/* Read one head. PAWL_E_INVALID: truncated, an unknown extension, or a count that cannot fit into
+ * the bytes that remain. The cursor does not move on an error. */
 MUST_USE enum pawl_error value_next(struct value_cursor *cursor, struct value_head *head_out);
 /* Step over one whole value, iteratively. Same errors. */
 MUST_USE enum pawl_error value_skip(struct value_cursor *cursor);

@@ -7,7 +7,7 @@
 
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
-#include "proto/value/value.h"
+#include "proto/value/handle.h"
 #include "proto/value/value_head.h"
 #include "proto/value/value_keys.h"
 #include "proto/value/value_scalar.h"
@@ -24,6 +24,7 @@ struct check {
     struct value_cursor cursor;
     const uint8_t *begin;
     struct value_limits limits;
+    bool takes_handles;
     struct pawl_diag *diag;
     struct value_keys keys;
     uint32_t node_count;
@@ -96,6 +97,10 @@ static enum pawl_error content_check(struct check *check, const struct value_hea
     case VALUE_ARRAY:
     case VALUE_MAP:
         return frame_open(check, head);
+    case VALUE_HANDLE:
+        return check->takes_handles && handle_read(head->bytes, &(struct value_handle){})
+                   ? PAWL_OK
+                   : fail(check, PAWL_E_INVALID, "an extension type");
     }
     return fail(check, PAWL_E_INVALID, "unknown kind");
 }
@@ -193,10 +198,12 @@ static enum pawl_error value_walk(struct check *check)
     return PAWL_OK;
 }
 
-enum pawl_error value_check_next(struct value_cursor *cursor, const struct value_limits *limits,
-                                 struct bytes *value_out, struct pawl_diag *diag)
+static enum pawl_error next_check(struct value_cursor *cursor, const struct value_limits *limits,
+                                  bool takes_handles, struct bytes *value_out,
+                                  struct pawl_diag *diag)
 {
     struct check check;
+    check.takes_handles = takes_handles;
     check.cursor = *cursor;
     check.begin = cursor->at;
     check.limits = limits != NULL ? *limits : value_limits_default;
@@ -219,13 +226,38 @@ enum pawl_error value_check_next(struct value_cursor *cursor, const struct value
     return PAWL_OK;
 }
 
-enum pawl_error value_check(struct bytes bytes, const struct value_limits *limits,
-                            struct pawl_diag *diag)
+static enum pawl_error whole_check(struct bytes bytes, const struct value_limits *limits,
+                                   bool takes_handles, struct pawl_diag *diag)
 {
     struct value_cursor cursor = value_cursor_of(bytes);
     struct bytes value;
-    TRY(value_check_next(&cursor, limits, &value, diag));
+    TRY(next_check(&cursor, limits, takes_handles, &value, diag));
     if (cursor.at != cursor.end)
         return diag_fail(diag, PAWL_E_INVALID, "value, byte %zu: bytes left over", value.size);
     return PAWL_OK;
+}
+
+enum pawl_error value_check_next(struct value_cursor *cursor, const struct value_limits *limits,
+                                 struct bytes *value_out, struct pawl_diag *diag)
+{
+    return next_check(cursor, limits, false, value_out, diag);
+}
+
+enum pawl_error value_check(struct bytes bytes, const struct value_limits *limits,
+                            struct pawl_diag *diag)
+{
+    return whole_check(bytes, limits, false, diag);
+}
+
+enum pawl_error value_check_stored_next(struct value_cursor *cursor,
+                                        const struct value_limits *limits, struct bytes *value_out,
+                                        struct pawl_diag *diag)
+{
+    return next_check(cursor, limits, true, value_out, diag);
+}
+
+enum pawl_error value_check_stored(struct bytes bytes, const struct value_limits *limits,
+                                   struct pawl_diag *diag)
+{
+    return whole_check(bytes, limits, true, diag);
 }

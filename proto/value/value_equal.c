@@ -47,6 +47,7 @@ static bool scalar_equal(const struct value_head *a, const struct value_head *b)
         return a->unsigned_integer == b->unsigned_integer;
     case VALUE_STRING:
     case VALUE_BINARY:
+    case VALUE_HANDLE:
         return bytes_equal(a->bytes, b->bytes);
     case VALUE_FLOAT:
     case VALUE_ARRAY:

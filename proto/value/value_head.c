@@ -1,5 +1,7 @@
 #include "proto/value/value_head.h"
 
+#include "proto/value/handle.h"
+
 enum { FORM_INVALID = 0xff };
 
 /* Bytes of the argument after the first byte, for the forms 0xc0 to 0xdf. */
@@ -113,6 +115,8 @@ enum pawl_error head_next_wide(struct value_cursor *cursor, struct value_head *h
     if (at != cursor->end && (form == 0xc4 || form == 0xd9)) /* the usual ids and texts */
         return head_bytes(cursor, at + 1, *at, form == 0xc4 ? VALUE_BINARY : VALUE_STRING,
                           head_out);
+    if (form == HANDLE_FORM && cursor->end - at >= 2 && at[1] == HANDLE_TYPE)
+        return head_bytes(cursor, at + 2, at[0], VALUE_HANDLE, head_out);
     const uint8_t size = argument_sizes[form & 0x1f];
     if (size == FORM_INVALID || size > (size_t)(cursor->end - at))
         return PAWL_E_INVALID;

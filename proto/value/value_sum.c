@@ -77,6 +77,7 @@ static uint64_t next_sum(struct value_cursor *cursor, uint32_t depth)
         return float_sum(head.real);
     case VALUE_STRING:
     case VALUE_BINARY:
+    case VALUE_HANDLE:
         return bytes_sum(head.kind, head.bytes);
     case VALUE_ARRAY:
     case VALUE_MAP:

@@ -14,6 +14,7 @@ bool attribute_value_is_valid(const struct value_head *value)
     case VALUE_BINARY:
     case VALUE_ARRAY:
     case VALUE_MAP:
+    case VALUE_HANDLE:
         break;
     }
     return false;
@@ -83,6 +84,7 @@ static void add_term(struct key *key, const struct value_head *value)
     case VALUE_BINARY:
     case VALUE_ARRAY:
     case VALUE_MAP:
+    case VALUE_HANDLE:
         return; /* no attribute is one */
     }
 }

@@ -4,7 +4,7 @@
 #include "node/replica/replica.h"
 #include "proto/base/limits.h"
 #include "proto/messages/issued.h"
-#include "proto/value/old_names_row.h"
+#include "proto/records/old_names_row.h"
 
 /* Without the row that says who belongs, a node believes in those who did at first, and would lead
  * with a quorum that is none. So the rows of this small table are counted. */

@@ -5,7 +5,7 @@
 #include "node/replica/base/partition.h"
 #include "node/replica/membership/timekeeper.h"
 #include "proto/messages/issued.h"
-#include "proto/value/old_names_row.h"
+#include "proto/records/old_names_row.h"
 
 /* ---- one ---- */
 

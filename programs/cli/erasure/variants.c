@@ -39,6 +39,7 @@ static bool other_literal(const struct value_head *value, char out[LITERAL_BYTES
     case VALUE_BINARY:
     case VALUE_ARRAY:
     case VALUE_MAP:
+    case VALUE_HANDLE:
         break;
     }
     return false;

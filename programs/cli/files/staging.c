@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "programs/cli/process/texts.h"
-#include "proto/value/serve_record.h"
+#include "proto/records/serve_record.h"
 #include "runtime/bounded.h"
 
 /* A store in the data directory does not exist yet. */

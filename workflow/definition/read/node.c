@@ -172,6 +172,8 @@ static const char *kind_name(enum value_kind kind)
         return "a list";
     case VALUE_MAP:
         return "a map";
+    case VALUE_HANDLE:
+        break;
     }
     return "something else";
 }

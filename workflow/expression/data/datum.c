@@ -59,6 +59,7 @@ static struct datum datum_of_head(const struct value_head *head, const uint8_t *
             .kind = DATUM_BINARY, .size = (uint32_t)head->bytes.size, .text = head->bytes.data};
     case VALUE_ARRAY:
     case VALUE_MAP:
+    case VALUE_HANDLE:
         break;
     }
     return (struct datum){.kind = head->kind == VALUE_ARRAY ? DATUM_ARRAY : DATUM_OBJECT,

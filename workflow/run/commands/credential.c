@@ -5,7 +5,7 @@
 #include "proto/base/utf8.h"
 #include "proto/messages/issued.h"
 #include "proto/reasons/reasons.h"
-#include "proto/value/old_names_row.h"
+#include "proto/records/old_names_row.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/commands/issued.h"
 #include "workflow/run/commands/receipt.h"

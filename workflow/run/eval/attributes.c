@@ -111,6 +111,7 @@ static void value_pack(struct buffer *out, const struct value_head *value)
     case VALUE_BINARY:
     case VALUE_ARRAY:
     case VALUE_MAP:
+    case VALUE_HANDLE:
         pack_null(out); /* pair_add has refused it */
         return;
     }

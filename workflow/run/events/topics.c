@@ -74,6 +74,7 @@ bool wf_answer_add(struct buffer *out, struct bytes value)
     case VALUE_BINARY:
     case VALUE_ARRAY:
     case VALUE_MAP:
+    case VALUE_HANDLE:
         break;
     }
     return false;

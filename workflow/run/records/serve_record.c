@@ -1,5 +1,5 @@
 /* CMD_SERVE_RECORD: compares and replaces the record of `pawl serve`. */
-#include "proto/value/serve_record.h"
+#include "proto/records/serve_record.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/records/record_row.h"
 
