@@ -669,8 +669,8 @@ struct pawl_request_submit {
 /* Answer: id, namespace. PAWL_E_INVALID: the input does not fit the form. */
 enum pawl_error pawl_request_submit(struct pawl *pawl, const struct pawl_request_submit *submit,
                                     struct pawl_answer **answer_out, struct pawl_diag *diag);
-/* Lists the caller's requests, newest first. Answer: requests[], each with id, namespace,
- * definition, title, status, submittedAt, and finishedAt and outcome if set; next. */
+/* Lists the caller's requests that show the words in `query`, newest first. Answer: requests[] (id,
+ * namespace, definition, title, status, submittedAt; finishedAt, outcome, stalled if set), next. */
 enum pawl_error pawl_request_list(struct pawl *pawl, const struct pawl_list *list,
                                   struct pawl_answer **answer_out, struct pawl_diag *diag);
 /* Answer: as in the list, and what the definition offers: fields, fieldSchemas, decisions[],
