@@ -5,11 +5,9 @@ import os
 import re
 import signal
 import types
-from pathlib import Path
 
 import pytest
 
-import pages_read
 import selection
 from cluster import ROOT, Test
 from namespaces import private_network
@@ -40,9 +38,6 @@ def pytest_configure():
     for number in (signal.SIGINT, signal.SIGQUIT, signal.SIGHUP):
         if signal.getsignal(number) == signal.SIG_IGN:
             signal.signal(number, lambda *_: None)
-
-    if reports := os.environ.get('PAWL_REPORTS'):
-        pages_read.note_in(Path(reports))
 
 
 def pytest_report_header(config):

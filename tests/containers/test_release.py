@@ -17,7 +17,6 @@ import yaml
 import images
 from cluster import ROOT
 from images import run
-from reach import ALL, NATIVE
 from record import Record
 from tiers import PARTS
 
@@ -164,7 +163,7 @@ def test_a_whole_release_requires_every_part_of_the_tests(checkout):
 
     (checkout.root / 'sdk/go/fix.go').write_text('package pawl\n')
     checkout.commit()
-    checkout.fails(f'{len(ALL - NATIVE)} outdated')
+    checkout.fails(f'{len(PARTS)} outdated')
     checkout.fails('node is not installed', '--candidate', record.head)
 
 

@@ -26,5 +26,5 @@ def test_debian_12_as_root():
 
 def test_debian_13_with_sudo():
     # The system's headers differ between the releases of Debian, and so can the linters' verdicts.
-    command = 'scripts/demo && scripts/test && scripts/test --only lint layering'
+    command = 'scripts/demo && scripts/test && scripts/test --only style-rules linters layering'
     assert skipped_on('trixie', 'sudo', command), 'some cases need root'

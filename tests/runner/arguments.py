@@ -6,7 +6,7 @@ import textwrap
 
 from jobs import ROOT
 from record import FILE
-from tiers import JOBS, PARTS, STAGES, TIERS
+from tiers import JOBS, PARTS, TIERS
 
 DESCRIPTION = """\
 Install what is missing, build, and run the tests. The verdict depends on the source alone.
@@ -38,16 +38,13 @@ def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         'scripts/test', description=DESCRIPTION, allow_abbrev=False,
         formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog=_table('jobs of each tier:', TIERS) + _table('\njobs of each stage:', STAGES) +
-        EPILOG)
+        epilog=_table('jobs of each tier:', TIERS) + EPILOG)
 
     choice = parser.add_mutually_exclusive_group()
     for tier, text in TIER_HELP.items():
         choice.add_argument(f'--{tier}', dest='tier', action='store_const', const=tier, help=text)
-    choice.add_argument('--changed', nargs='?', const='HEAD', metavar='COMMIT',
-                        help='run the default and --gate, which cover the change since any COMMIT')
     choice.add_argument('--only', nargs='+', metavar='NAME',
-                        help='run these stages, parts or jobs, and record nothing')
+                        help='run these jobs or parts, and record nothing')
     choice.add_argument('--release', nargs='*', metavar='PART',
                         help='run these parts of the release tests (default: those that have '
                              f'failed or are outdated), and record each result in {FILE}')
@@ -76,19 +73,17 @@ def parse() -> argparse.Namespace:
     options = parser.parse_args()
 
     for name in options.only or ():
-        if name not in (*STAGES, *PARTS, *JOBS):
-            parser.error(f"unknown stage '{name}'; --help lists the stages and jobs")
+        if name not in (*PARTS, *JOBS):
+            parser.error(f"unknown job '{name}'; --help lists the jobs")
     for name in options.release or ():
         if name not in PARTS:
             parser.error(f"unknown part '{name}'; --parts lists them")
-    for name in filter(None, (options.changed, options.candidate)):
-        if not _is_commit(name):
-            parser.error(f"'{name}' is not a commit of this checkout")
+    if options.candidate and not _is_commit(options.candidate):
+        parser.error(f"'{options.candidate}' is not a commit of this checkout")
     if options.minutes is not None and (options.release is None or not options.minutes > 0):
         parser.error('--minutes needs --release and a positive number')
     if options.candidate and options.release is None and not options.status:
         parser.error('--candidate needs --release or --status')
 
-    options.tier = options.tier or ('only' if options.only else
-                                    'features' if options.changed is None else 'changed')
+    options.tier = options.tier or ('only' if options.only else 'features')
     return options

@@ -15,7 +15,6 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 PROGRESS_S = 30
 CLEAN_UP_S = 15
-PAGES_READ = 'pages-read'  # among a job's reports; pages_read.py writes it
 PROGRESS = re.compile(r'^\[(\d+/\d+)\]|\[ *(\d+%)\]|^ *(\d+/\d+) Test', re.M)
 
 
@@ -58,7 +57,6 @@ class Outcome:
     seconds: float = 0
     cpu_seconds: float = 0
     reports: tuple[bytes, ...] = ()  # JUnit files
-    pages_read: tuple[str, ...] = ()
 
 
 def with_needs(chosen: Iterable[Job], table: Mapping[str, Job]) -> list[Job]:
@@ -75,7 +73,6 @@ class _Running:
         self.reports = logs / 'reports' / job.name
         shutil.rmtree(self.reports, ignore_errors=True)
         self.reports.mkdir(parents=True)
-        (self.reports / PAGES_READ).touch()
 
         with self.log.open('w') as log:
             self.process = subprocess.Popen(['bash', '-c', job.line], cwd=ROOT, stdout=log,
@@ -97,8 +94,7 @@ class _Running:
         self.process.returncode = os.waitstatus_to_exitcode(status)
         return Outcome(self.job, self.process.returncode, self.log.read_text(errors='replace'),
                        time.monotonic() - self.started, usage.ru_utime + usage.ru_stime,
-                       tuple(file.read_bytes() for file in sorted(self.reports.glob('*.xml'))),
-                       tuple((self.reports / PAGES_READ).read_text().splitlines()))
+                       tuple(file.read_bytes() for file in sorted(self.reports.glob('*.xml'))))
 
     def progress(self) -> str:
         counters = PROGRESS.findall(self.log.read_text(errors='replace'))

@@ -15,14 +15,13 @@ import results
 from arguments import parse
 from jobs import ROOT, Job, Lane
 from record import FILE, Record, RecordError
-from tiers import JOBS, PARTS, STAGES, TIERS
+from tiers import JOBS, PARTS, TIERS
 
 LOGS = ROOT / 'build' / 'test-log'
 
 
 def _choose(names: Iterable[str]) -> list[Job]:
-    groups = STAGES | PARTS
-    return jobs.with_needs((JOBS[job] for name in names for job in groups.get(name, (name,))), JOBS)
+    return jobs.with_needs((JOBS[job] for name in names for job in PARTS.get(name, (name,))), JOBS)
 
 
 def _list(names: Iterable[str]) -> int:

@@ -5,13 +5,23 @@ import datetime
 import json
 import subprocess
 from collections.abc import Iterable, Sequence
+from fnmatch import fnmatchcase
 from pathlib import Path
 
-from reach import affecting
 from results import Result, Verdict
 
 FILE = 'tests/release-results.json'
 SOURCES = ('--', '.', f':!{FILE}')  # for git: committing a result does not outdate it
+MANUAL = ('*.md', 'docs/*', 'mkdocs.yml', 'packaging/manual/*')
+TESTS = ('tests/*', '.ci/*', '.github/*', 'console/e2e/*', 'sdk/python/tests/*',
+         'sdk/typescript/test/*', '*/src/test/*', '*.test.ts', '*.test.tsx', '*_test.go')
+
+
+def outdates(path: str, part: str) -> bool:
+    """A changed test outdates nothing, because its author runs its part."""
+    if any(fnmatchcase(path, pattern) for pattern in MANUAL):
+        return part == 'manual'
+    return not any(fnmatchcase(path, pattern) for pattern in TESTS)
 
 
 class RecordError(Exception):
@@ -28,11 +38,10 @@ class Entry:
     failed: list[str]
     skipped: list[str]
     candidate: str | None = None  # the first commit whose results counted beside this one
-    pages_read: list[str] = dataclasses.field(default_factory=list)
 
 
 class Record:
-    """A result counts until a file changes that can affect its part. A maintainer who knows better
+    """A result counts until the product's source changes. A maintainer who knows better
     names a candidate: the changes from that commit up to HEAD then outdate no result."""
 
     def __init__(self, root: Path, candidate: str | None = None) -> None:
@@ -82,7 +91,7 @@ class Record:
         return latest
 
     def _outdated_by(self, part: str) -> list[str]:
-        """Returns what has changed since the part ran, as far as it can affect the part."""
+        """Returns what has changed since the part ran, as far as that outdates it."""
         entry = self.entries[part]
         if entry.commit not in self._accepted:
             self._accepted[entry.commit] = self._accepted_up_to(entry.commit)
@@ -90,7 +99,7 @@ class Record:
         changes = self._changes_since(self._accepted[entry.commit])
         if changes is None:
             return ['a commit that this checkout does not have']
-        return affecting(changes, part, entry.pages_read)
+        return [path for path in changes if outdates(path, part)]
 
     def state(self, part: str) -> str:
         entry = self.entries.get(part)
@@ -141,9 +150,8 @@ class Record:
                            for verdict in (Verdict.FAILED, Verdict.SKIPPED))
         now = datetime.datetime.now(datetime.UTC).isoformat(timespec='seconds')
         cpu_seconds = sum(result.outcome.cpu_seconds for result in results)
-        pages = sorted({page for result in results for page in result.outcome.pages_read})
         self.entries[part] = Entry(self.head, not failed, now, round(seconds), round(cpu_seconds),
-                                   failed, skipped, self.candidate, pages)
+                                   failed, skipped, self.candidate)
 
         rows = {name: dataclasses.asdict(self.entries[name]) for name in sorted(self.entries)}
         partial = self.file.with_suffix('.partial')

@@ -9,7 +9,7 @@ import results
 from completeness import gaps
 from jobs import ROOT, Job, Lane, Suite
 from selection import Case, jobs_of
-from tiers import FIRST, GATE, JOBS, PARTS, REPORT, STAGES
+from tiers import FIRST, GATE, JOBS, PARTS, REPORT
 
 
 def run(tmp_path, *chosen, may_skip=True):
@@ -90,7 +90,6 @@ def test_every_job_belongs_to_the_gate_or_to_one_part():
     named = [name for names in (FIRST, GATE, *PARTS.values()) for name in names]
     assert len(named) == len(set(named))
     assert jobs.with_needs(map(JOBS.get, [*named, 'quick-cases']), JOBS) == [*JOBS.values()]
-    assert {name for names in STAGES.values() for name in names} <= JOBS.keys()
     assert {name for job in JOBS.values() for name in job.after} <= JOBS.keys()
 
 
@@ -118,15 +117,13 @@ def test_the_first_tier_has_one_c_build():
 
 
 def test_the_options_and_each_kind_of_name_work():
-    names = 'budget console lint sdk seeds'
-    for words in (f'--only {names}', '--thorough', '--integration', '--quick', '--changed',
-                  '--changed HEAD'):
+    for words in ('--only budget seeds', '--thorough', '--integration', '--quick'):
         ended = scripts_test(*words.split())
         assert ended.returncode == 0 and 'build-sim: ' in ended.stdout, ended
 
 
 @pytest.mark.parametrize('words, message', [
-    ('--only lnit', "unknown stage 'lnit'"), ('--changed no-such-commit', 'no-such-commit'),
+    ('--only lnit', "unknown job 'lnit'"),
     ('--release tsna', "unknown part 'tsna'"), ('--minutes 5', '--release'),
     ('--release --minutes 0', 'positive'), ('--status --candidate typo', 'typo'),
     ('--quick --thorough', 'not allowed'), ('--seeds 5', 'scripts/hunt')])

@@ -8,18 +8,16 @@ import sys
 import pytest
 
 from jobs import ROOT
-from record import FILE
+from record import FILE, outdates
 
 TIERS = """
 from jobs import Job, Lane
 JOBS = {name: Job(name, Lane.SERIAL, f'printf {name} >>build/ran; eval "$RUN_{name}"')
         for name in 'abc'}
 PARTS = {name: (name,) for name in JOBS}
-STAGES = TIERS = {}
+TIERS = {}
 """
 SKIP = 'echo "--- SKIP: TestA (0.00s)"'
-OPEN_PAGE = '''PYTHONPATH=tests/runner python3 -B -c "import os, pathlib, pages_read
-pages_read.note_in(pathlib.Path(os.environ['PAWL_REPORTS'])); open('read.md').close()"'''
 
 
 class Repository:
@@ -119,20 +117,16 @@ def test_the_candidate_is_remembered_until_a_part_is_affected_again(repository):
     assert repository.test('--status') == (1, '') and '3 outdated' in repository.ended.stdout
 
 
-def test_a_page_outdates_only_the_parts_that_opened_it(repository):
-    for name in ('read.md', 'unread.md'):
-        (repository.root / name).write_text('one')
-    repository.commit()
-    assert repository.test('--release', RUN_b=OPEN_PAGE) == (0, 'abc')
-
-    (repository.root / 'unread.md').write_text('two')
-    repository.commit()
-    assert repository.test('--status') == (0, '')
-
-    repository.git('mv', 'read.md', 'moved.md')
-    repository.commit()
-    assert repository.test('--status') == (1, '') and ' by read.md\n' in repository.ended.stdout
-    assert repository.test('--release') == (0, 'b')
+@pytest.mark.parametrize('path, parts', [
+    ('workflow/decide.c', {'manual', 'explore'}), ('console/src/App.tsx', {'manual', 'explore'}),
+    ('scripts/install', {'manual', 'explore'}), ('sdk/go/client.go', {'manual', 'explore'}),
+    ('sdk/java/test/src/main/java/Sandbox.java', {'manual', 'explore'}),
+    ('docs/guides/code.md', {'manual'}), ('sdk/go/README.md', {'manual'}),
+    ('docs/images/designer.png', {'manual'}), ('tests/sim/sim.c', set()),
+    ('sdk/go/client_test.go', set()), ('sdk/java/core/src/test/java/ClientTest.java', set()),
+    ('sdk/python/tests/test_client.py', set()), ('console/src/App.test.tsx', set())])
+def test_what_a_changed_file_outdates(path, parts):
+    assert {part for part in ('manual', 'explore') if outdates(path, part)} == parts
 
 
 def test_a_result_of_an_unknown_commit_is_outdated(repository):

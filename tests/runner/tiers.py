@@ -168,21 +168,7 @@ PARTS = _THOROUGH | _INTEGRATION
 TIERS = {
     'features': FIRST,
     'gate': GATE,
-    'changed': (*FIRST, *GATE),
     'quick': ('style-rules', 'linters', 'layering', 'ctest', 'seeds', 'quick-cases'),
     'thorough': (*GATE, *(job for jobs in _THOROUGH.values() for job in jobs)),
     'integration': tuple(job for jobs in _INTEGRATION.values() for job in jobs),
-}
-
-# Further names for --only.
-STAGES: dict[str, tuple[str, ...]] = {
-    'cases': ('first-cases', 'more-cases', 'slow-cases'),
-    'sdk-cases': ('first-sdk-cases', 'more-sdk-cases', 'slow-sdk-cases'),
-    'browser': ('first-browser', 'more-browser', 'manual-browser'),
-    'compat': ('last-compat', 'slow-compat'),
-    'lint': ('style-rules', 'linters'),
-}
-STAGES |= {
-    'sdk': ('sdk-lint', 'sdk-unit', *STAGES['sdk-cases']),
-    'console': ('console-lint', 'console-unit', *STAGES['browser']),
 }
