@@ -20,7 +20,8 @@
 #define TEXT_ANCHORED_MAX      ((size_t)8 << 20)  /* bytes of memory for what has one */
 #define CONTROL_TEXT_BYTES_MAX 1024               /* a reason, the pointer of a task, a key */
 #define QUERY_BYTES_MAX        4096               /* which runs are wanted */
-#define NAME_BYTES_MAX         128                /* workflow ids, step types, node names */
+#define NAME_BYTES_MAX         128                /* step types, node names */
+#define WORKFLOW_ID_BYTES_MAX  255                /* NAME_BYTES_MAX below cluster version 17 */
 #define FRAME_BYTES_MAX        ((size_t)8 << 20)  /* one frame, its header included */
 #define MESSAGE_DEPTH_MAX      16
 #define APPEND_ENTRIES_MAX     4096 /* log entries in one message between nodes */
@@ -40,7 +41,8 @@
 #define CHILD_LINKS_QUICK            32                  /* that begin each other, at once */
 #define CHILD_LINK_US                ((uint64_t)1000000) /* from one to the next behind those */
 #define DEFINITIONS_CACHED_BYTES_MAX ((size_t)256 << 20) /* compiled ones that an engine keeps */
-#define UNDOS_PENDING_MAX            1024 /* compensations that one run keeps ready */
+#define COMPENSATIONS_MAX            10000               /* that one run keeps ready */
+#define UNDOS_PENDING_MAX            1024                /* the same below cluster version 17 */
 
 /* Expressions: counts, so that they mean the same on every machine */
 #define EXPRESSION_BYTES_MAX  ((size_t)16 << 10)
@@ -90,10 +92,11 @@
 #define EVENT_ID_KEPT_MS      ((uint64_t)3600 * 1000) /* longer than the event */
 #define EVENTS_KEPT_BYTES_MAX ((uint64_t)1 << 30)     /* in a namespace */
 #define EVENT_FILTERS_MAX     32                      /* of one task */
-#define QUESTIONS_MAX         128  /* distinct ones that listeners ask of events of one type */
-#define QUESTION_FUEL         2000 /* of an answer once DECIDE_FUEL is spent; more is heavy */
-#define LISTENERS_MAX         256  /* topics at which one run listens */
-#define ARRIVALS_MAX          256  /* events that one run has and has not looked at */
+#define QUESTIONS_MAX         128   /* distinct ones that listeners ask of events of one type */
+#define QUESTION_FUEL         2000  /* of an answer once DECIDE_FUEL is spent; more is heavy */
+#define LISTENERS_MAX         256   /* topics at which one run listens */
+#define SIGNALS_MAX           10000 /* that one run has not consumed */
+#define ARRIVALS_MAX          256   /* of those, in its header */
 #define STARTING_BYTES_MAX    ((size_t)1 << 20) /* of those that are signals with start */
 
 /* Sessions and connections */

@@ -33,7 +33,7 @@ struct chaos_note {
     bool is_turn_step;
     bool is_at_most_once; /* by its definition, or by its connector */
     bool is_harmless;
-    char workflow_id[NAME_BYTES_MAX + 1], type[NAME_BYTES_MAX + 1], key[CHAOS_KEY_BYTES];
+    char workflow_id[WORKFLOW_ID_BYTES_MAX + 1], type[NAME_BYTES_MAX + 1], key[CHAOS_KEY_BYTES];
     char result[CHAOS_RESULT_BYTES]; /* the start of the output as JSON, or of the error */
 
     /* Of a held step. */

@@ -34,6 +34,7 @@ enum {
     LEVEL_SAFE_BY_DEFAULT = 17, /* a version is stored with its `defaults` as they are written */
     LEVEL_JOBS_REFUND = 17,     /* a function with `mayFail` compensates when it fails */
     LEVEL_LOST_RESULTS = 17,    /* an undeliverable result does not make harmless work matter */
+    LEVEL_HIGHER_LIMITS = 17,   /* for workflow IDs, signals and compensations */
     LEVEL_OWN_SETTLEMENTS = 17, /* a function can settle a failure that it has caught */
 };
 #define OLDEST_RELEASE "0.8.0" /* that supports OLDEST_LEVEL */

@@ -192,7 +192,7 @@ static const struct field pending_undo_fields[] = {
     FIELD(struct pending_undo, commits_workflow, 23, FIELD_BOOL),
     FIELD(struct pending_undo, cancelled_child, 24, FIELD_U8),
 };
-static const struct schema schema_pending_undo =
+const struct schema schema_pending_undo =
     SCHEMA("pending-undo", struct pending_undo, pending_undo_fields);
 
 static const struct field stopping_child_fields[] = {

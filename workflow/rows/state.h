@@ -555,6 +555,8 @@ struct run_row {
     struct bytes changed_attributes; /* a map, see attribute.h; empty: none were changed */
     struct list code;                /* one struct code_row if it follows a function; else empty */
     struct list slot;                /* one struct run_slot if a limit has met it; else empty */
+    struct list undo_pages;          /* struct undo_page: older ones of `undos` */
+    struct list backlog;             /* one struct backlog if `arrivals` overflow; else empty */
 };
 
 static inline enum slot_state run_slot_state(const struct run_row *run)
@@ -695,6 +697,8 @@ enum timer_kind {
     TIMER_PARKED = 15,      /* of a quarantined run: holds the timer with key `row`, row `after` */
     TIMER_CREDENTIAL = 20,  /* the issued credential with the public key `row` expires */
     TIMER_ADMISSION = 21,   /* the limit named `row` can let a waiting run begin */
+    TIMER_DISCARD = 23,     /* deletes the compensations that `row` lists */
+    TIMER_BACKLOG = 24,     /* drops the signals of the backlog in `row` */
     TIMER_REVOKED = 25,     /* the revoked step with the key `row` keeps its places no longer */
 };
 
@@ -1087,7 +1091,7 @@ extern const struct schema schema_run_row, schema_ending, schema_step_row, schem
     schema_timer_row, schema_workflow_row, schema_definition_row, schema_handout_row,
     schema_request_row, schema_incident_row, schema_journal_record, schema_journal_link,
     schema_retention_row, schema_audit_row, schema_schedule_row, schema_token, schema_undo_scope,
-    schema_run_use, schema_unknown_row, schema_code_row;
+    schema_run_use, schema_unknown_row, schema_code_row, schema_pending_undo;
 
 /* Keys, in the arena; no data: no memory. */
 struct bytes key_definition(struct arena *arena, struct bytes namespace_name, struct bytes name,

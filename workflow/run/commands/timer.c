@@ -144,6 +144,8 @@ static enum pawl_error runless_fire(struct decide *decide, const struct timer_ro
     case TIMER_PARKED:
     case TIMER_CREDENTIAL:
     case TIMER_ADMISSION:
+    case TIMER_DISCARD:
+    case TIMER_BACKLOG:
     case TIMER_REVOKED:
         break;
     }

@@ -41,6 +41,7 @@ struct run {
     size_t slot_count, slot_capacity;
     struct pending_undo *undos;
     size_t undo_count, undo_capacity;
+    size_t arrival_capacity;      /* of `row.arrivals`; 0: as loaded */
     struct journal_event *events; /* what happened to it in this decision */
     size_t event_count, event_capacity, event_bytes;
     struct run_warning *warnings;              /* for those events (warnings/warning.h) */
