@@ -13,7 +13,7 @@
 #define CHUNK_PLAIN_BYTES      ((size_t)512 << 10) /* of such a member, before compression */
 #define VALUE_DEPTH_MAX        64
 #define VALUE_STACK_MAX        256 /* the deepest value any reader takes, whatever its own limit */
-#define VALUE_NODES_MAX        131072 /* scalars, keys, arrays and maps in one payload */
+#define DENSE_VALUE_NODES      131072 /* no limit: a value with more is dense (handle.h) */
 #define FAULT_TEXT_BYTES_MAX   8192   /* one text of an error */
 #define TEXT_BYTES_MAX         ((size_t)16 << 20) /* one JSON or YAML document */
 #define TEXT_ANCHORS_MAX       1024               /* of YAML, in one document */
@@ -56,6 +56,8 @@
 /* What passes EXPRESSION_FUEL or EXPRESSION_ARENA_MAX is heavy, and computed beside the loop */
 #define HEAVY_FUEL         5000000
 #define HEAVY_ARENA_MAX    ((size_t)64 << 20)
+#define DENSE_FUEL_MAX     (8 * HEAVY_FUEL) /* both limits grow for dense operands, up to these */
+#define DENSE_ARENA_MAX    (4 * HEAVY_ARENA_MAX)
 #define HEAVIES_MAX        512                /* of one decision */
 #define HEAVIES_FUEL       (8 * HEAVY_FUEL)   /* once they have spent this, no further one begins */
 #define HEAVIES_BYTES_MAX  ((size_t)48 << 20) /* of what they read and give */

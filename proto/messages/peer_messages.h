@@ -29,6 +29,7 @@ enum {
     LEVEL_OVERDUE_RUNS = 17,   /* a repair after the workflow's deadline needs a renewal */
     LEVEL_WHOLE_BACKUPS = 17,  /* a backup can end with an annex of stored files */
     LEVEL_WHOLE_ERASURES = 17, /* a batch deletes no unsettled run, and leaves no orphan */
+    LEVEL_DENSE_VALUES = 17,   /* a value can have more than DENSE_VALUE_NODES nodes */
     RELEASE_LEVEL = 17,
     LEVEL_NO_NEW_RULES_1 = 17,  /* the first turn of a function must choose rules 2 */
     LEVEL_SAFE_BY_DEFAULT = 17, /* a version is stored with its `defaults` as they are written */

@@ -75,3 +75,18 @@ bool value_has_handle(struct bytes value)
     struct value_cursor cursor = value_cursor_of(value);
     return handle_next(&cursor, &(struct value_handle){});
 }
+
+size_t value_node_count(struct bytes value)
+{
+    struct value_cursor cursor = value_cursor_of(value);
+    struct value_head head;
+    size_t count = 0;
+    while (head_next(&cursor, &head) == PAWL_OK)
+        count += 1 + short_scalars_skip(&cursor, UINT64_MAX);
+    return count;
+}
+
+bool value_is_dense(struct bytes value)
+{
+    return value.size > DENSE_VALUE_NODES && value_node_count(value) > DENSE_VALUE_NODES;
+}

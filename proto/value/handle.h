@@ -34,6 +34,12 @@ bool value_handle(struct bytes value, struct value_handle *handle_out);
 bool handle_next(struct value_cursor *cursor, struct value_handle *handle_out);
 bool value_has_handle(struct bytes value);
 
+/* Counts scalars, keys, arrays and maps. */
+size_t value_node_count(struct bytes value);
+/* A value is dense if it has more than DENSE_VALUE_NODES nodes. The nodes and the clients of
+ * release 0.8.0 cannot decode one, as they cannot decode a handle. */
+bool value_is_dense(struct bytes value);
+
 /* Like `value_check` and `value_check_next`, but accept handles. */
 MUST_USE enum pawl_error value_check_stored(struct bytes bytes, const struct value_limits *limits,
                                             struct pawl_diag *diag);

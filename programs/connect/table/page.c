@@ -8,7 +8,7 @@
 #include "proto/base/utf8.h"
 
 /* A definition can hold a page twice in one value, and add to it. */
-enum { PAGE_BYTES_MAX = VALUE_BYTES_MAX / 4, PAGE_NODES_MAX = VALUE_NODES_MAX / 4 };
+enum { PAGE_BYTES_MAX = VALUE_BYTES_MAX / 4, PAGE_NODES_MAX = DENSE_VALUE_NODES / 4 };
 enum { MESSAGE_CELLS_MAX = 2 }; /* a sentence can have a comma */
 
 struct row_width {
@@ -118,7 +118,7 @@ static bool is_blank(struct bytes line)
 static enum pawl_error json_row_read(struct reader *reader)
 {
     static const struct value_limits limits = {ROW_BYTES_MAX, VALUE_DEPTH_MAX - 2,
-                                               VALUE_NODES_MAX / 2};
+                                               DENSE_VALUE_NODES / 2};
     struct pawl_diag cause = {0};
     struct bytes line;
     do

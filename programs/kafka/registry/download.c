@@ -60,7 +60,7 @@ static enum pawl_error response_read(struct download *download, long status,
                                      struct bytes *answer_out)
 {
     static const struct value_limits limits = {RESPONSES_BYTES_MAX, VALUE_DEPTH_MAX,
-                                               VALUE_NODES_MAX};
+                                               DENSE_VALUE_NODES};
     struct buffer value = {0};
     int64_t code = 0;
     const struct bytes body = buffer_bytes(&download->response);

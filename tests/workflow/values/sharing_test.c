@@ -253,7 +253,7 @@ static void test_a_gathered_list_reaches_the_limit_of_nodes_exactly(void **state
     for (int i = 0; i < 40; i++)
         signal_send(3000);
     assert_true(value_use().patch_count > 0);
-    signal_send(VALUE_NODES_MAX - 40 * 3000 - 1);
+    signal_send(DENSE_VALUE_NODES - 40 * 3000 - 1);
     assert_gathered_too_much("false");
     signal_send(1);
     assert_gathered_too_much("true");
@@ -272,7 +272,7 @@ static void test_no_move_enters_the_round_of_an_event_that_does_not_fit(void **s
                                                     "[range($item)] }' } }] }\n"
                                                     "- last: { set: { done: true } }\n");
     driver_start("all", "w", "{}");
-    signal_send(VALUE_NODES_MAX - 2);
+    signal_send(DENSE_VALUE_NODES - 2);
     assert_gathered_too_much("false");
     signal_send(1);
     assert_gathered_too_much("true");

@@ -159,7 +159,7 @@ bool datum_object_sorted(struct work *work, struct datum object,
 
 /* The datum as msgpack: the view itself when nothing was built, else written into the arena.
  * Infinite numbers and NaN follow JSON: NaN is null. PAWL_E_LIMIT past VALUE_BYTES_MAX,
- * VALUE_DEPTH_MAX, VALUE_NODES_MAX. With work->deferred, a large value that consists mostly of
+ * VALUE_DEPTH_MAX, DENSE_VALUE_NODES. With work->deferred, a large value that consists mostly of
  * views is only measured: `value_out` gets no data, and an upper bound of its size. */
 bool datum_encode(struct work *work, struct datum datum, struct bytes *value_out);
 

@@ -14,7 +14,7 @@ struct measure {
 enum { SCALAR_BYTES_MAX = 9, HEAD_BYTES_MAX = 5 };
 
 /* Heads are measured as the longest that there are. */
-#define MEASURED_BYTES_MAX (EXPRESSION_OUTPUT_MAX + (size_t)VALUE_NODES_MAX * SCALAR_BYTES_MAX)
+#define MEASURED_BYTES_MAX (EXPRESSION_OUTPUT_MAX + (size_t)DENSE_VALUE_NODES * SCALAR_BYTES_MAX)
 
 static bool too_large(struct work *work)
 {
@@ -27,8 +27,8 @@ static bool measure_add(struct measure *measure, size_t byte_count)
     measure->node_count++;
     if (measure->byte_count > MEASURED_BYTES_MAX)
         return too_large(measure->work);
-    if (measure->node_count > VALUE_NODES_MAX)
-        return work_limit_of(measure->work, "its output is too large", VALUE_NODES_MAX,
+    if (measure->node_count > DENSE_VALUE_NODES)
+        return work_limit_of(measure->work, "its output is too large", DENSE_VALUE_NODES,
                              "scalars, keys, arrays and objects");
     return work_charge_elements(measure->work, 1);
 }

@@ -100,12 +100,12 @@ static enum pawl_error results_count(struct decide *decide, struct value_cursor 
     for (; elements.at != elements.end; counters[RESULT_NODES]++)
         TRY(value_next(&elements, &head));
     if (counters[RESULT_BYTES] + ARRAY_HEAD_BYTES <= VALUE_BYTES_MAX &&
-        counters[RESULT_NODES] < VALUE_NODES_MAX)
+        counters[RESULT_NODES] < DENSE_VALUE_NODES)
         return PAWL_OK;
     return wf_fault(decide, PROBLEM_EXPRESSION,
                     "the loop has collected too much: a value can have at most %zu bytes and %d "
                     "nodes; let 'collect' keep less, such as 'select($error)' or 'empty'",
-                    VALUE_BYTES_MAX, VALUE_NODES_MAX);
+                    VALUE_BYTES_MAX, DENSE_VALUE_NODES);
 }
 
 enum pawl_error wf_collected_space(struct decide *decide, struct run *run, uint32_t number,
@@ -116,7 +116,7 @@ enum pawl_error wf_collected_space(struct decide *decide, struct run *run, uint3
     *space_out = (struct collected_space){
         .result_count = collected.counters[RESULTS],
         .remaining_bytes = VALUE_BYTES_MAX - ARRAY_HEAD_BYTES - collected.counters[RESULT_BYTES],
-        .remaining_nodes = VALUE_NODES_MAX - 1 - collected.counters[RESULT_NODES]};
+        .remaining_nodes = DENSE_VALUE_NODES - 1 - collected.counters[RESULT_NODES]};
     return PAWL_OK;
 }
 
