@@ -249,6 +249,12 @@ enum pawl_error handle_open_member(const struct pawl_options *options, uint64_t 
     return error;
 }
 
+void handle_set_login(struct pawl *pawl, struct id128 login)
+{
+    assert(pawl->loop != NULL);
+    client_set_login(pawl->core, login);
+}
+
 bool handle_had_legacy_names(const struct pawl *pawl)
 {
     return atomic_load_explicit(&pawl->scope.root->had_legacy_names, memory_order_relaxed);

@@ -125,7 +125,8 @@ static enum pawl_error command_decide(struct decide *decide)
     case CMD_CREDENTIAL:
         return decide->command->verb == VERB_ISSUE ? wf_issue(decide) : wf_credential(decide);
     case CMD_REVOKE:
-        return wf_revoke(decide);
+        return id128_is_none(decide->command->revoke.login) ? wf_revoke(decide)
+                                                            : wf_log_out(decide);
     case CMD_ACT:
         return wf_act(decide);
     case CMD_FORGET:

@@ -44,6 +44,11 @@ enum pawl_error client_new(const struct client_options *options, uint64_t now_ms
     return PAWL_OK;
 }
 
+void client_set_login(struct client_core *core, struct id128 login)
+{
+    core->login = login;
+}
+
 void client_free(struct client_core *core)
 {
     if (core == NULL)

@@ -121,6 +121,8 @@ struct client_outputs {
 MUST_USE enum pawl_error client_new(const struct client_options *options, uint64_t now_ms,
                                     struct client_core **core_out, struct pawl_diag *diag);
 void client_free(struct client_core *core);
+/* Names the browser session that every later hello states. */
+void client_set_login(struct client_core *core, struct id128 login);
 /* PAWL_E_NO_MEMORY; PAWL_E_BUSY: too many unanswered requests; PAWL_E_LIMIT: a request larger than
  * a frame, or an offer past its limits. Nothing happened then. Answers and hand-outs are views into
  * the input's body. */

@@ -161,6 +161,7 @@ void link_dialled(struct client_core *core, uint32_t slot, uint64_t connection)
         .node = link->passed_to != 0 ? link->passed_to : core->addresses.forward_to,
         .ancestor = core->ancestor,
         .term = core->welcome_term,
+        .login = core->login,
     };
     if (!outbox_send(&core->outbox, connection, FRAME_HELLO, &schema_hello, &hello))
         link_close(core, link, "out of memory");

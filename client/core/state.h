@@ -19,6 +19,7 @@ struct client_core {
     struct id128 session;
     uint64_t goodbye_connection; /* carried the last session's goodbye, and is open; 0: none */
     struct id128 cluster;        /* learnt; none: any */
+    struct id128 login;          /* as in struct msg_hello */
     struct id128 ancestor; /* of a restored cluster, as in struct msg_welcome; none: unknown */
     uint64_t welcome_term; /* the highest of the welcomes of this cluster */
     bool is_welcomed;

@@ -11,6 +11,15 @@ enum pawl_error receipt_ask(struct pawl *pawl, struct bytes answer, struct pawl_
     return question_wait(pawl, &question, answer_out, diag);
 }
 
+enum pawl_error log_out_ask(struct pawl *pawl, struct id128 login, struct pawl_answer **answer_out,
+                            struct pawl_diag *diag)
+{
+    const struct msg_revoke message = {.name = BYTES_LITERAL(""), .login = login};
+    const struct question question = {
+        .kind = REQUEST_LOG_OUT, .message = &message, .timeout_ms = pawl->timeout_ms};
+    return question_wait(pawl, &question, answer_out, diag);
+}
+
 enum pawl_error successor_ask(struct pawl *pawl, struct pawl_answer **answer_out,
                               struct pawl_diag *diag)
 {

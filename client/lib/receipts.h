@@ -11,6 +11,9 @@
  * one. Answer: the stored value, or null. */
 enum pawl_error receipt_ask(struct pawl *pawl, struct bytes answer, struct pawl_answer **answer_out,
                             struct pawl_diag *diag);
+/* Ends a browser session of the handle's credential. PAWL_E_VERSION: below cluster version 17. */
+enum pawl_error log_out_ask(struct pawl *pawl, struct id128 login, struct pawl_answer **answer_out,
+                            struct pawl_diag *diag);
 /* Changes nothing. Answer: successor, the node that pawl_transfer would choose. */
 enum pawl_error successor_ask(struct pawl *pawl, struct pawl_answer **answer_out,
                               struct pawl_diag *diag);

@@ -207,6 +207,8 @@ static enum pawl_error greet(struct replica *replica, struct client_connection *
     if (hello.node != 0 && hello.node != replica->options.node)
         return pass_on(replica, connection, &hello);
     TRY(passing_caller(replica, &hello, connection));
+    connection->caller.login = hello.login;
+    connection->credential = NULL;
     const struct replica_options *options = &replica->options;
     struct msg_welcome welcome = {.version = PROTOCOL_VERSION,
                                   .cluster = options->cluster,
@@ -298,8 +300,8 @@ static void take_command(struct replica *replica, const struct msg_request *requ
     enum pawl_error error = command_decode(replica, request, connection, &command);
     if (error == PAWL_OK && id128_is_none(request->request))
         error = PAWL_E_INVALID;
-    const bool is_work =
-        request_rule(request->kind)->verb != VERB_ADMIN && request->kind != REQUEST_RECEIPT;
+    const bool is_work = request_rule(request->kind)->verb != VERB_ADMIN &&
+                         request->kind != REQUEST_RECEIPT && request->kind != REQUEST_LOG_OUT;
     if (error == PAWL_OK && is_work && !replica->partition.members.latest.is.is_formed)
         answer_unformed(replica, origin);
     else if (error != PAWL_OK)

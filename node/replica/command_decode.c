@@ -57,7 +57,10 @@ static enum pawl_error credential_decode(const struct msg_request *request, stru
     out->kind = CMD_REVOKE;
     TRY(codec_decode(&schema_revoke, request->body, arena, &out->revoke, NULL));
     out->revoke.is_unblock = request->kind == REQUEST_NAME_UNBLOCK;
-    return PAWL_OK;
+
+    /* The engine goes by the login, and a LOG_OUT needs no permission. */
+    const bool has_login = !id128_is_none(out->revoke.login);
+    return has_login == (request->kind == REQUEST_LOG_OUT) ? PAWL_OK : PAWL_E_INVALID;
 }
 
 /* Replaces a callback token with the name of its step, or with nothing if its MAC is wrong. */
@@ -157,6 +160,7 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
     case REQUEST_ISSUE:
     case REQUEST_REVOKE:
     case REQUEST_NAME_UNBLOCK:
+    case REQUEST_LOG_OUT:
         return credential_decode(request, arena, out);
     case REQUEST_SCHEDULE:
     case REQUEST_LIMIT:
@@ -201,5 +205,7 @@ enum pawl_error command_decode(struct replica *replica, const struct msg_request
 
 uint32_t command_level(const struct command *command)
 {
+    if (command->kind == CMD_REVOKE && !id128_is_none(command->revoke.login))
+        return LEVEL_ENDED_LOGINS;
     return command->kind == CMD_CONTROL ? repair_options_level(&command->control) : 0;
 }

@@ -206,7 +206,7 @@ static enum pawl_error addresses_check(struct gateway *gateway, struct pawl_diag
 {
     const uint8_t secret[KEY_BYTES] = {1};
     struct pawl *handle = NULL;
-    TRY(callers_open(&gateway->callers, secret, NULL, &handle, diag));
+    TRY(callers_open(&gateway->callers, secret, (struct id128){}, NULL, &handle, diag));
     pawl_close(handle);
     return PAWL_OK;
 }

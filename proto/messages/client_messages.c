@@ -32,6 +32,7 @@ static const struct field hello_fields[] = {
     FIELD(struct msg_hello, ancestor, 9, FIELD_ID, .meaning = "of the expected cluster"),
     FIELD(struct msg_hello, term, 10, FIELD_U64,
           .meaning = "that the expected cluster has reached"),
+    FIELD(struct msg_hello, login, 11, FIELD_ID, .meaning = "the browser session that it serves"),
 };
 const struct schema schema_hello = SCHEMA("hello", struct msg_hello, hello_fields);
 
@@ -581,6 +582,7 @@ const struct schema schema_backup = SCHEMA("backup", struct msg_backup, backup_f
 static const struct field revoke_fields[] = {
     FIELD(struct msg_revoke, name, 1, FIELD_STRING, .is_required = true, .max = NAME_BYTES_MAX,
           .meaning = "of the credential"),
+    FIELD(struct msg_revoke, login, 2, FIELD_ID, .meaning = "the browser session that ends"),
 };
 const struct schema schema_revoke = SCHEMA("revoke", struct msg_revoke, revoke_fields);
 

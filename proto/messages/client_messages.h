@@ -61,6 +61,7 @@ struct msg_hello {
     struct bytes caller; /* the open key that it has proved to hold; empty: as on a local socket */
     struct id128 ancestor; /* of `cluster`, as its welcome gave it ... */
     uint64_t term;         /* ... and a term that `cluster` has reached */
+    struct id128 login;    /* the browser session for which a gateway connects; may be none */
 };
 
 /* Whose majorities a member counts in: of the voters, and, while they change, of those before. Who
@@ -574,7 +575,8 @@ struct msg_credential {
 /* It opens nothing any more. */
 struct msg_revoke {
     struct bytes name;
-    bool is_unblock; /* not on the wire: it came as REQUEST_NAME_UNBLOCK */
+    struct id128 login; /* of REQUEST_LOG_OUT, which takes an empty name */
+    bool is_unblock;    /* not on the wire: it came as REQUEST_NAME_UNBLOCK */
 };
 /* The store's file is to get shorter. */
 struct msg_compact {

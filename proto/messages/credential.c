@@ -27,6 +27,7 @@ static const struct field credential_row_fields[] = {
     FIELD(struct credential_row, email, 18, FIELD_STRING),
     FIELD(struct credential_row, has_standard_names, 19, FIELD_BOOL),
     FIELD(struct credential_row, is_new, 20, FIELD_BOOL),
+    FIELD(struct credential_row, ended_logins, 21, FIELD_BINARY),
 };
 const struct schema schema_credential_row =
     SCHEMA("credential-row", struct credential_row, credential_row_fields);
@@ -55,6 +56,21 @@ static const struct field credential_fields[] = {
 };
 const struct schema schema_credential =
     SCHEMA("credential", struct msg_credential, credential_fields);
+
+bool credential_login_has_ended(const struct credential_row *row, struct id128 login)
+{
+    const struct bytes ended = row->ended_logins;
+    const bool is_full = ended.size == ENDED_LOGINS_MAX * sizeof login;
+    if (id128_is_none(login))
+        return false;
+
+    for (size_t at = 0; at + sizeof login <= ended.size; at += sizeof login) {
+        const int order = memcmp(login.byte, ended.data + at, sizeof login);
+        if (order <= 0)
+            return order == 0 || (is_full && at == 0);
+    }
+    return false;
+}
 
 bool credential_email_is_valid(struct bytes text)
 {

@@ -18,7 +18,7 @@ enum credential_kind {
     CREDENTIAL_TOKEN, /* lets nodes join */
 };
 
-enum { GROUPS_MAX = 256, SUBJECT_BYTES = 32 };
+enum { GROUPS_MAX = 256, SUBJECT_BYTES = 32, ENDED_LOGINS_MAX = 64 };
 
 struct credential_row {
     struct bytes name;
@@ -33,6 +33,9 @@ struct credential_row {
     struct bytes email;  /* for request forms; may be empty */
     bool has_standard_names; /* it was created while the cluster required safe defaults */
     bool is_new;             /* a release after 0.8.0 created it */
+    /* The IDs of browser sessions that have logged out, concatenated in ascending order, which is
+     * that of their expiry. In a full list, the first also stands for all earlier ones. */
+    struct bytes ended_logins;
     /* Only in the rows of issued.h: */
     struct bytes key;           /* the whole public key */
     struct bytes subject;       /* a digest of the identity */
@@ -45,6 +48,9 @@ struct credential_row {
 };
 
 extern const struct schema schema_credential_row;
+
+/* Returns false for the ID "none", which a caller without a browser session has. */
+bool credential_login_has_ended(const struct credential_row *row, struct id128 login);
 
 /* Returns whether the text is a single address of the form NAME@DOMAIN. */
 bool credential_email_is_valid(struct bytes text);

@@ -36,6 +36,8 @@ enum {
     LEVEL_JOBS_REFUND = 17,     /* a function with `mayFail` compensates when it fails */
     LEVEL_LOST_RESULTS = 17,    /* an undeliverable result does not make harmless work matter */
     LEVEL_HIGHER_LIMITS = 17,   /* for workflow IDs, signals and compensations */
+    LEVEL_ENDED_LOGINS = 17,    /* a credential lists the browser sessions that have logged out */
+    LEVEL_ASKED_GAPS = 17,      /* a migration asks before it skips an approval or a value */
     LEVEL_OWN_SETTLEMENTS = 17, /* a function can settle a failure that it has caught */
 };
 #define OLDEST_RELEASE "0.8.0" /* that supports OLDEST_LEVEL */

@@ -50,6 +50,8 @@
     /* 173 was the requirement of safe defaults, up to 0.8.0. */                                   \
     /* For connectors. It answers with {version, ageMs, value}. */                                 \
     X(DECIDED, LOGIN_RECORD, 172, &schema_serve, RANDOM, SERVE)                                    \
+    /* For gateways: ends a browser session of the caller's credential. */                         \
+    X(DECIDED, LOG_OUT, 182, &schema_revoke, RANDOM, NONE)                                         \
     /* RETENTION_SET with `keep_failed_s`, a field that an older node would skip. */               \
     X(DECIDED, RETENTION_SET_FAILED, 207, &schema_retention, TIMED, CONTROL)                       \
     /* RETENTION_SET with `change`, likewise. */                                                   \

@@ -13,6 +13,14 @@ static const struct credential_row somebody_here = {.name = BYTES_INITIAL("local
                                                     .rights = {.elements = everything, .count = 1}};
 static const struct credential_row nobody = {0};
 
+/* Returns NULL if the key is not known, or the caller's browser session has ended. */
+static const struct credential_row *credential_of(const struct partition *partition,
+                                                  const struct caller *caller, bool is_committed)
+{
+    const struct credential_row *found = credentials_find(partition, caller->key, is_committed);
+    return found != NULL && !credential_login_has_ended(found, caller->login) ? found : NULL;
+}
+
 const struct credential_row *caller_credential(const struct partition *partition,
                                                struct client_connection *connection)
 {
@@ -20,8 +28,7 @@ const struct credential_row *caller_credential(const struct partition *partition
     if (connection->caller.is_local)
         return &somebody_here;
     if (connection->credential == NULL || connection->credential_of != change_count) {
-        const struct credential_row *found =
-            credentials_find(partition, connection->caller.key, false);
+        const struct credential_row *found = credential_of(partition, &connection->caller, false);
         const bool is_cached = found != NULL && found->issuer.size == 0;
         connection->credential = is_cached ? found : NULL;
         connection->credential_of = change_count;
@@ -35,13 +42,13 @@ const struct credential_row *caller_committed(const struct partition *partition,
 {
     if (connection->caller.is_local)
         return &somebody_here;
-    const struct credential_row *found = credentials_find(partition, connection->caller.key, true);
+    const struct credential_row *found = credential_of(partition, &connection->caller, true);
     return found != NULL ? found : &nobody;
 }
 
 bool caller_is_known(const struct partition *partition, const struct caller *caller)
 {
-    return caller->is_local || credentials_find(partition, caller->key, false) != NULL;
+    return caller->is_local || credential_of(partition, caller, false) != NULL;
 }
 
 struct bytes caller_key(const struct client_connection *connection)
@@ -167,7 +174,7 @@ void callers_suspend(struct partition *partition)
     }
     for (struct remote_worker *w = partition->remote.all.first; w != NULL; w = w->link.next)
         if (w->session->is_attached && !w->caller.is_local &&
-            !may_continue(credentials_find(partition, w->caller.key, false), w->session) &&
+            !may_continue(credential_of(partition, &w->caller, false), w->session) &&
             !NODE_MUTANT(REVOKED_WORKS_ON))
             session_suspend(partition, w->session);
 }

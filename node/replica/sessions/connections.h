@@ -15,8 +15,9 @@ struct replica;
 
 /* Who speaks over a connection. */
 struct caller {
-    bool is_local;   /* it can open the socket in this node's directory, and so the directory */
-    uint8_t key[32]; /* else the open half of the key that it has proved to hold */
+    bool is_local;      /* it can open the socket in this node's directory, and so the directory */
+    uint8_t key[32];    /* else the open half of the key that it has proved to hold */
+    struct id128 login; /* the browser session that it has named in its hello, or none */
 };
 
 struct client_connection {

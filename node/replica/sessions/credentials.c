@@ -107,7 +107,8 @@ static bool is_disruptive(const struct credentials *credentials, const struct cr
         return false;
     const struct right *rights = old->row.rights.elements;
     bool is_loss = change->is_deleted || memcmp(old->key, change->key, KEY_BYTES) != 0 ||
-                   change->row.expires_us < old->row.expires_us;
+                   change->row.expires_us < old->row.expires_us ||
+                   !bytes_equal(change->row.ended_logins, old->row.ended_logins);
     for (size_t i = 0; i < old->row.rights.count && !is_loss; i++)
         is_loss = !rights_cover(&change->row.rights, &rights[i]);
     return is_loss;

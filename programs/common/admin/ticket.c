@@ -44,6 +44,8 @@ bool ticket_read(struct bytes text, enum ticket_purpose purpose,
         return false;
     memcpy(ticket_out->secret, plain, KEY_BYTES);
     ticket_out->issued_ms = be64_get(plain + KEY_BYTES);
+    be64_put(ticket_out->id.byte, ticket_out->issued_ms);
+    memcpy(ticket_out->id.byte + 8, raw, 8);
     sodium_memzero(plain, sizeof plain);
     return true;
 }

@@ -13,6 +13,7 @@ enum ticket_purpose { TICKET_SESSION = 1, TICKET_LINK, TICKET_FOLLOW };
 struct ticket {
     uint8_t secret[KEY_BYTES];
     uint64_t issued_ms; /* since 1970 */
+    struct id128 id;    /* set by ticket_read: unique, and in the order of `issued_ms` */
 };
 
 /* Derives the key from the content of a key file. */

@@ -161,6 +161,12 @@ components:
           type: boolean
           description: With `migrate`, keep the approved values that `onMigrate` would change.
         changeApproved: {type: boolean, description: 'With `migrate`, change those values.'}
+        leaveEmpty:
+          type: boolean
+          description: With `migrate`, accept that a field that has become required has no value.
+        skipApprovals:
+          type: boolean
+          description: With `migrate`, accept that a run has passed the place of a new approval.
         renewDeadline:
           type: boolean
           description: With `retry` or `skip`, also continue runs whose timeout has expired.

@@ -317,6 +317,12 @@ components:
           type: boolean
           description: Keep the approved values that `onMigrate` would change.
         changeApproved: {type: boolean, description: 'Change those values, without a new approval.'}
+        leaveEmpty:
+          type: boolean
+          description: Migrate although a field that has become required has no value.
+        skipApprovals:
+          type: boolean
+          description: Migrate although the run has passed the place of a new approval.
         accept:
           type: boolean
           description: Migrate although a task that is still ahead would read another task's result.

@@ -56,6 +56,7 @@ paths:
       operationId: logOut
       tags: [gateway]
       summary: End the browser session
+      description: Copies of the cookie stop working too, unless the answer is an error.
       security: []
       responses:
         '204': {description: The cookie is deleted.}

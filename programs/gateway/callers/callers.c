@@ -31,8 +31,9 @@ enum caller_state {
 
 struct caller {
     struct callers *callers;
-    struct caller *next; /* in its slot */
-    uint8_t digest[DIGEST_BYTES];
+    struct caller *next;          /* in its slot */
+    uint8_t digest[DIGEST_BYTES]; /* of the secret, so all sessions of a credential share a slot */
+    struct id128 login;
     uint8_t secret[KEY_BYTES]; /* zero while the caller has no use and no handle */
     enum caller_state state;
     char name[NAME_BYTES_MAX + 1];
@@ -52,18 +53,25 @@ static struct caller **slot_of(struct callers *callers, const uint8_t digest[DIG
     return &callers->slots[le32_get(digest) % CALLER_SLOTS];
 }
 
-static struct caller *caller_find(const struct callers *callers, const uint8_t secret[KEY_BYTES],
-                                  uint8_t digest_out[DIGEST_BYTES])
+/* Returns `caller`, or the next in its slot, if that has the digest; or else NULL. */
+static struct caller *next_with(struct caller *caller, const uint8_t digest[DIGEST_BYTES])
 {
-    (void)crypto_shorthash_siphashx24(digest_out, secret, KEY_BYTES, callers->hash_key);
-    struct caller *caller = callers->slots[le32_get(digest_out) % CALLER_SLOTS];
-    while (caller != NULL && crypto_verify_16(caller->digest, digest_out) != 0)
+    while (caller != NULL && crypto_verify_16(caller->digest, digest) != 0)
         caller = caller->next;
     return caller;
 }
 
+/* Returns the first of the credential's callers, or NULL. */
+static struct caller *caller_find(struct callers *callers, const uint8_t secret[KEY_BYTES],
+                                  uint8_t digest_out[DIGEST_BYTES])
+{
+    (void)crypto_shorthash_siphashx24(digest_out, secret, KEY_BYTES, callers->hash_key);
+    return next_with(*slot_of(callers, digest_out), digest_out);
+}
+
 enum pawl_error callers_open(struct callers *callers, const uint8_t secret[KEY_BYTES],
-                             const char *nodes, struct pawl **pawl_out, struct pawl_diag *diag)
+                             struct id128 login, const char *nodes, struct pawl **pawl_out,
+                             struct pawl_diag *diag)
 {
     char token[KEY_TEXT_BYTES];
     const struct pawl_options options = {.size = sizeof options,
@@ -80,6 +88,8 @@ enum pawl_error callers_open(struct callers *callers, const uint8_t secret[KEY_B
     key_format(secret, token);
     const enum pawl_error error = handle_open_raw(&options, pawl_out, diag);
     sodium_memzero(token, sizeof token);
+    if (error == PAWL_OK)
+        handle_set_login(*pawl_out, login);
     return error;
 }
 
@@ -94,7 +104,7 @@ static enum pawl_error handle_open(struct caller *caller, struct pawl_diag *diag
 {
     if (caller->handle != NULL)
         return PAWL_OK;
-    TRY(callers_open(caller->callers, caller->secret, NULL, &caller->handle, diag));
+    TRY(callers_open(caller->callers, caller->secret, caller->login, NULL, &caller->handle, diag));
     caller->callers->open_count++;
     return PAWL_OK;
 }
@@ -153,7 +163,8 @@ static void caller_free(struct caller *caller)
 static void idle_fired(struct timer *timer)
 {
     struct caller *caller = timer->user;
-    if (caller->state != CALLER_ACCEPTED || caller->handle == NULL) {
+    if (caller->state != CALLER_ACCEPTED || caller->handle == NULL ||
+        !id128_is_none(caller->login)) {
         caller_free(caller);
         return;
     }
@@ -282,12 +293,14 @@ bool callers_is_suspect(struct callers *callers, const char *address)
 void callers_renew(struct callers *callers, const uint8_t secret[KEY_BYTES], struct bytes name)
 {
     uint8_t digest[DIGEST_BYTES];
-    struct caller *caller = caller_find(callers, secret, digest);
-    if (caller != NULL && caller->state == CALLER_REJECTED)
-        caller->state = CALLER_NEW;
-    else if (caller != NULL && caller->state == CALLER_ACCEPTED && name.size > 0)
-        snprintf(caller->name, sizeof caller->name, "%.*s", (int)name.size,
-                 (const char *)name.data);
+    for (struct caller *caller = caller_find(callers, secret, digest); caller != NULL;
+         caller = next_with(caller->next, digest)) {
+        if (caller->state == CALLER_REJECTED)
+            caller->state = CALLER_NEW;
+        else if (caller->state == CALLER_ACCEPTED && name.size > 0)
+            snprintf(caller->name, sizeof caller->name, "%.*s", (int)name.size,
+                     (const char *)name.data);
+    }
 }
 
 static bool enqueue(struct caller *caller, const char *address)
@@ -303,16 +316,30 @@ static bool enqueue(struct caller *caller, const char *address)
     return true;
 }
 
-static struct caller *caller_get(struct callers *callers, const uint8_t secret[KEY_BYTES])
+static struct caller *caller_get(struct callers *callers, const uint8_t secret[KEY_BYTES],
+                                 struct id128 login)
 {
     uint8_t digest[DIGEST_BYTES];
     struct caller *caller = caller_find(callers, secret, digest);
-    if (caller != NULL || (caller = malloc(sizeof *caller)) == NULL)
-        return caller;
+    const struct caller *accepted = NULL;
+    for (; caller != NULL; caller = next_with(caller->next, digest)) {
+        if (id128_equal(caller->login, login))
+            return caller;
+        accepted = caller->state == CALLER_ACCEPTED ? caller : accepted;
+    }
+
+    if ((caller = malloc(sizeof *caller)) == NULL)
+        return NULL;
     *caller = (struct caller){.callers = callers,
                               .next = *slot_of(callers, digest),
+                              .login = login,
                               .idle = {.fired = idle_fired, .user = caller}};
     memcpy(caller->digest, digest, sizeof digest);
+    if (accepted != NULL) { /* rule 3; the cluster still checks the session with every call */
+        caller->state = CALLER_ACCEPTED;
+        caller->requests = accepted->requests;
+        memcpy(caller->name, accepted->name, sizeof caller->name);
+    }
     *slot_of(callers, digest) = caller;
     return caller;
 }
@@ -320,7 +347,7 @@ static struct caller *caller_get(struct callers *callers, const uint8_t secret[K
 void callers_acquire(struct callers *callers, const uint8_t secret[KEY_BYTES], const char *address,
                      struct caller_use *use)
 {
-    struct caller *caller = caller_get(callers, secret);
+    struct caller *caller = caller_get(callers, secret, use->login);
     if (caller == NULL) {
         use->decided(use, PAWL_E_NO_MEMORY, NULL);
         return;
@@ -348,7 +375,7 @@ void callers_acquire(struct callers *callers, const uint8_t secret[KEY_BYTES], c
 
 void caller_share(const struct caller_use *use, struct caller_use *use_out)
 {
-    *use_out = (struct caller_use){.caller = use->caller};
+    *use_out = (struct caller_use){.caller = use->caller, .login = use->login};
     use->caller->use_count++;
     memcpy(use_out->identity, use->identity, KEY_BYTES);
 }
@@ -384,9 +411,15 @@ const uint8_t *caller_secret(const struct caller_use *use)
 
 uint64_t caller_count_request(const struct caller_use *use)
 {
-    const struct callers *callers = use->caller->callers;
-    return bucket_take(&use->caller->requests, callers->config->request_rate,
-                       loop_now_ms(callers->loop));
+    struct caller *caller = use->caller;
+    struct callers *callers = caller->callers;
+    const uint64_t wait_ms =
+        bucket_take(&caller->requests, callers->config->request_rate, loop_now_ms(callers->loop));
+
+    for (struct caller *other = next_with(*slot_of(callers, caller->digest), caller->digest);
+         other != NULL; other = next_with(other->next, caller->digest))
+        other->requests = caller->requests;
+    return wait_ms;
 }
 
 void caller_reject(const struct caller_use *use)

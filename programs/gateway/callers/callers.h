@@ -7,6 +7,8 @@
  *    never waits behind unknown tokens.
  * 4. New tokens from an address with too many failures are verified slowly, but are still
  *    verified: behind a proxy, that address may be shared with valid callers.
+ * 5. Each browser session has a handle of its own, which the cluster rejects after its logout. It
+ *    shares the rate of its credential, and is not remembered.
  */
 #ifndef PAWL_GATEWAY_CALLERS_H
 #define PAWL_GATEWAY_CALLERS_H
@@ -45,6 +47,7 @@ struct callers {
 struct caller_use {
     /* The secret from which request IDs are derived. All tokens of a subject have the same one. */
     uint8_t identity[KEY_BYTES];
+    struct id128 login; /* the browser session, or none; set it before callers_acquire */
     /* Reports the result of callers_acquire, possibly before that returns. */
     void (*decided)(struct caller_use *use, enum pawl_error error, const char *detail);
     void *user;
@@ -60,7 +63,7 @@ void callers_done(struct callers *callers);
 
 /* Opens a handle outside the pool. `nodes` is NULL for the configured ones. */
 MUST_USE enum pawl_error callers_open(struct callers *callers, const uint8_t secret[KEY_BYTES],
-                                      const char *nodes, struct pawl **pawl_out,
+                                      struct id128 login, const char *nodes, struct pawl **pawl_out,
                                       struct pawl_diag *diag);
 
 /* Decides with PAWL_OK, PAWL_E_UNAUTHENTICATED, PAWL_E_BUSY if too many tokens await verification,

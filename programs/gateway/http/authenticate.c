@@ -102,14 +102,22 @@ static void decided(struct caller_use *use, enum pawl_error error, const char *d
         next(&exchange->request);
 }
 
-static void acquire(struct exchange *exchange, uint8_t secret[KEY_BYTES],
-                    const uint8_t identity[KEY_BYTES], request_handler next)
+/* `use` has the login, and the function that decides. */
+static void acquire_as(struct exchange *exchange, struct caller_use use, uint8_t secret[KEY_BYTES],
+                       const uint8_t identity[KEY_BYTES], request_handler next)
 {
     exchange->on_authenticated = next;
-    exchange->use = (struct caller_use){.decided = decided, .user = exchange};
+    exchange->use = use;
+    exchange->use.user = exchange;
     memcpy(exchange->use.identity, identity, KEY_BYTES);
     callers_acquire(&exchange->request.gateway->callers, secret, exchange->client, &exchange->use);
     sodium_memzero(secret, KEY_BYTES);
+}
+
+static void acquire(struct exchange *exchange, uint8_t secret[KEY_BYTES],
+                    const uint8_t identity[KEY_BYTES], request_handler next)
+{
+    acquire_as(exchange, (struct caller_use){.decided = decided}, secret, identity, next);
 }
 
 static void jwt_decided(struct jwt_use *use, enum pawl_error error, const char *detail,
@@ -203,17 +211,47 @@ void authenticate(struct exchange *exchange, request_handler next)
                      "the request has no token and no valid session; send the header "
                      "'Authorization: Bearer TOKEN' with the token of a credential");
     else if (browser_admit(exchange))
-        acquire(exchange, ticket.secret, ticket.secret, next);
+        acquire_as(exchange, (struct caller_use){.login = ticket.id, .decided = decided},
+                   ticket.secret, ticket.secret, next);
+}
+
+/* A credential that is over its rate can still log out, and a revoked one has nothing to end. */
+static void logout_decided(struct caller_use *use, enum pawl_error error, const char *detail)
+{
+    struct exchange *exchange = use->user;
+    if (exchange->on_authenticated == NULL)
+        return;
+    if (error == PAWL_E_UNAUTHENTICATED)
+        request_reply_bytes(&exchange->request, MHD_HTTP_NO_CONTENT, NULL, bytes_of(NULL, 0));
+    else if (error != PAWL_OK)
+        request_fail_with(&exchange->request, &(struct problem){.error = error, .detail = detail});
+    else if (authenticate_admit(exchange, use))
+        exchange->on_authenticated(&exchange->request);
+}
+
+bool authenticate_logout(struct exchange *exchange, struct id128 *login_out, request_handler next)
+{
+    struct ticket ticket;
+    if (!session_read(&exchange->request, &ticket))
+        return false;
+
+    /* The session's own connection would be closed before the answer. */
+    *login_out = ticket.id;
+    acquire_as(exchange, (struct caller_use){.decided = logout_decided}, ticket.secret,
+               ticket.secret, next);
+    return true;
 }
 
 void authenticate_early(struct exchange *exchange, struct caller_use *use)
 {
     struct request *request = &exchange->request;
     const struct bytes token = bearer_of(request);
-    struct ticket ticket;
+    struct ticket ticket = {};
     if (field_is_jwt(token) ? jwts_find(&request->gateway->jwts, token, ticket.secret)
         : token.size > 0    ? key_parse(token, ticket.secret)
-                            : session_read(request, &ticket))
+                            : session_read(request, &ticket)) {
+        use->login = ticket.id;
         callers_acquire(&request->gateway->callers, ticket.secret, exchange->client, use);
+    }
     sodium_memzero(&ticket, sizeof ticket);
 }

@@ -8,6 +8,10 @@
 void authenticate(struct exchange *exchange, request_handler next);
 /* The same for a token that a handler has found. */
 void authenticate_token(struct exchange *exchange, struct bytes token, request_handler next);
+/* The same for the credential in the session cookie, whose session is to end. Returns false, and
+ * does nothing, if the request has no valid cookie. */
+MUST_USE bool authenticate_logout(struct exchange *exchange, struct id128 *login_out,
+                                  request_handler next);
 /* Starts to verify the request's token, if it has one, without replying to the request. */
 void authenticate_early(struct exchange *exchange, struct caller_use *use);
 /* Charges the request to the credential. Returns false after replying with the problem. */

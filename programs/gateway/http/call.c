@@ -46,8 +46,8 @@ static enum pawl_error scope_open(struct exchange *exchange, const struct call_o
     if (call->node != NULL) {
         pawl_close(exchange->node_handle);
         exchange->node_handle = NULL;
-        TRY(callers_open(&request->gateway->callers, caller_secret(&exchange->use), call->node,
-                         &exchange->node_handle, &request->diag));
+        TRY(callers_open(&request->gateway->callers, caller_secret(&exchange->use),
+                         exchange->use.login, call->node, &exchange->node_handle, &request->diag));
         parent = exchange->node_handle;
     }
     return pawl_scope(parent, &options, scope_out, &request->diag);

@@ -1,10 +1,12 @@
-/* Browser sessions. The cookie is the encrypted token, so the gateway stores no sessions. */
+/* Browser sessions. The cookie is the encrypted token, so the gateway stores no sessions. The
+ * cluster records those that have logged out. */
 #include "programs/gateway/service/login.h"
 
 #include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
 
+#include "client/lib/receipts.h"
 #include "programs/common/shell/sso_protocol.h"
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/http/authenticate.h"
@@ -12,7 +14,7 @@
 
 #include "programs/gateway/service/handlers.def"
 
-enum { NO_CONTENT = 204, SEE_OTHER = 303, COOKIE_BYTES_MAX = 4096 };
+enum { NO_CONTENT = 204, SEE_OTHER = 303, COOKIE_BYTES_MAX = 4096, LOGOUT_TIMEOUT_MS = 5000 };
 
 struct cookie {
     const char *suffix, *path;
@@ -106,10 +108,29 @@ void service_log_in_with_link(struct request *request)
     request_reply_bytes(request, SEE_OTHER, NULL, bytes_of(NULL, 0));
 }
 
+static void logout_recorded(struct request *request, struct pawl_answer *answer)
+{
+    /* Until an upgrade is final, the cluster cannot record it. Older nodes know no such request. */
+    const enum pawl_error error = pawl_answer_error(answer);
+    const bool is_too_old = error == PAWL_E_VERSION || error == PAWL_E_UNSUPPORTED;
+    if (is_too_old || error == PAWL_E_UNAUTHENTICATED || !request_relay_error(request, answer))
+        request_reply_bytes(request, NO_CONTENT, NULL, bytes_of(NULL, 0));
+}
+
+static void logout_record(struct request *request)
+{
+    const struct id128 *login = request->state;
+    request_next_call(request, &(struct call_options){.timeout_ms = LOGOUT_TIMEOUT_MS});
+    REQUEST_CALL(request, logout_recorded, log_out_ask, *login);
+}
+
+/* A failure deletes the cookie too, because the person may be leaving a shared computer. */
 void service_log_out(struct request *request)
 {
+    struct id128 *login = request->state = request_alloc(request, sizeof *login);
     cookie_set(request, &session_cookie, "", 0, false);
-    request_reply_bytes(request, NO_CONTENT, NULL, bytes_of(NULL, 0));
+    if (login == NULL || !authenticate_logout(exchange_of(request), login, logout_record))
+        request_reply_bytes(request, NO_CONTENT, NULL, bytes_of(NULL, 0));
 }
 
 /* ---- logout at the provider ---- */

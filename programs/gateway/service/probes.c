@@ -98,7 +98,7 @@ static enum pawl_error probe_start(struct gateway *gateway, struct pawl_diag *di
     if (readiness->probe != NULL)
         return PAWL_OK;
     randombytes_buf(secret, sizeof secret);
-    TRY(callers_open(&gateway->callers, secret, NULL, &probe, diag));
+    TRY(callers_open(&gateway->callers, secret, (struct id128){}, NULL, &probe, diag));
     const enum pawl_error error = pawl_whoami_async(probe, PROBE_MS, probe_answered, gateway, diag);
     if (error == PAWL_OK)
         readiness->probe = probe;

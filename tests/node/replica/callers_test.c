@@ -182,6 +182,8 @@ static union body cluster_body_of(enum request_kind kind, struct id128 run)
         return (union body){.serve_record = {.value = value_empty_map}};
     if (kind == REQUEST_REVOKE || kind == REQUEST_NAME_UNBLOCK)
         return (union body){.revoke = {.name = BYTES_LITERAL("new")}};
+    if (kind == REQUEST_LOG_OUT)
+        return (union body){.revoke = {.login = {{1}}}};
     if (kind == REQUEST_JOIN)
         return (union body){.join_at = {.token = BYTES_LITERAL("pawl1")}};
     if (kind == REQUEST_DRAIN)

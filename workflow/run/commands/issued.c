@@ -97,6 +97,7 @@ static enum pawl_error key_store(struct decide *decide, struct credential_row *r
 {
     if (old != NULL) {
         row->created_us = old->created_us;
+        row->ended_logins = old->ended_logins;
         row->expires_us = old->expires_us > row->expires_us ? old->expires_us : row->expires_us;
     }
     TRY(row_put(decide, issued_key_of(decide->arena, row->key), row));

@@ -24,6 +24,7 @@ MUST_USE enum pawl_error wf_fork(struct decide *decide);
 MUST_USE enum pawl_error wf_credential(struct decide *decide);
 MUST_USE enum pawl_error wf_issue(struct decide *decide);
 MUST_USE enum pawl_error wf_revoke(struct decide *decide);
+MUST_USE enum pawl_error wf_log_out(struct decide *decide);
 MUST_USE enum pawl_error wf_act(struct decide *decide);
 MUST_USE enum pawl_error wf_forget(struct decide *decide);
 MUST_USE enum pawl_error wf_retain(struct decide *decide);
