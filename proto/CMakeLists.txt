@@ -5,9 +5,10 @@ list(FILTER MSGPACK_INCLUDE_DIRS INCLUDE REGEX ^/)
 set_property(TARGET PkgConfig::MSGPACK PROPERTY INTERFACE_INCLUDE_DIRECTORIES
   ${MSGPACK_INCLUDE_DIRS})
 pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
+pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1)
 
 pawl_room(proto
-  FOLDERS base value text reasons codec chaos messages repairs streams
-  LIBRARIES PkgConfig::MSGPACK PkgConfig::SODIUM PkgConfig::YAML)
-pawl_hot(value/value.c)
+  FOLDERS base value large text reasons codec chaos messages repairs streams
+  LIBRARIES PkgConfig::MSGPACK PkgConfig::SODIUM PkgConfig::YAML PkgConfig::ZSTD)
+pawl_hot(large/member.c value/value.c)

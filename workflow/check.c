@@ -164,9 +164,11 @@ static void check_awaited(struct check *check, uint32_t number, const struct ste
                                           check->run, number};
         const struct bytes type = step_type_name(check->row.namespace_name, step->type, room);
         const struct bytes key = key_ready(&check->arena, type, queued.key, &place);
-        assert(has_row(check, TABLE_READY, key));
-        assert(has_row(check, TABLE_FAIL_FAST, key) == step->fails_fast);
+        assert(has_row(check, TABLE_READY, key) == !step->is_set_aside);
+        assert(has_row(check, TABLE_SET_ASIDE, key) == step->is_set_aside);
+        assert(has_row(check, TABLE_FAIL_FAST, key) == (step->fails_fast && !step->is_set_aside));
     }
+    assert(!step->is_set_aside || step->state == STEP_READY);
     assert(step->queued.size == 0 || (queued.out_us != 0) == (step->state == STEP_OUT));
     assert(!step->is_finished_by_key);
     assert((step->human.size > 0) == (step->is_human && step->state == STEP_DETACHED));

@@ -1,6 +1,7 @@
 /* wf_decide: one switch over the commands. */
 #include <assert.h>
 
+#include "proto/value/handle.h"
 #include "workflow/engine.h"
 #include "workflow/run/commands/batch.h"
 #include "workflow/run/commands/signals.h"
@@ -24,6 +25,16 @@
 struct engine *engine_new(void)
 {
     return engine_of_kinds(task_kinds, admission_check);
+}
+
+/* The chunks of one member keep their order. */
+static struct id128 member_subject(struct bytes packed)
+{
+    struct value_handle handle;
+    struct id128 subject = {};
+    if (value_handle(packed, &handle))
+        memcpy(subject.byte, handle.id, sizeof subject.byte);
+    return subject;
 }
 
 struct id128 command_subject(const struct command *command)
@@ -65,6 +76,8 @@ struct id128 command_subject(const struct command *command)
         return command->request;
     case CMD_BATCH_STEP:
         return command->batch_step.batch;
+    case CMD_CHUNK_PUT:
+        return member_subject(command->chunk_put.handle);
     case CMD_LEASE_LOST:
     case CMD_DISPATCH:
     case CMD_CLOCK_JUMP:
@@ -151,6 +164,8 @@ static enum pawl_error command_decide(struct decide *decide)
     case CMD_SERVE_RECORD:
         return decide->command->verb == VERB_SERVE ? wf_login_record(decide)
                                                    : wf_serve_record(decide);
+    case CMD_CHUNK_PUT:
+        return wf_chunk_put(decide);
     case CMD_QUOTA:
         return wf_allot(decide);
     case CMD_CENSUS:

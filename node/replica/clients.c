@@ -298,7 +298,8 @@ static void take_command(struct replica *replica, const struct msg_request *requ
 {
     struct command command;
     enum pawl_error error = command_decode(replica, request, connection, &command);
-    if (error == PAWL_OK && id128_is_none(request->request))
+    if (error == PAWL_OK && id128_is_none(request->request) &&
+        request_rule(request->kind)->id != ID_NONE)
         error = PAWL_E_INVALID;
     const bool is_work = request_rule(request->kind)->verb != VERB_ADMIN &&
                          request->kind != REQUEST_RECEIPT && request->kind != REQUEST_LOG_OUT;

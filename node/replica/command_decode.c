@@ -88,6 +88,10 @@ static enum pawl_error stored_value_decode(const struct msg_request *request, st
         out->kind = CMD_RECEIPT;
         return codec_decode(&schema_receipt, request->body, arena, &out->receipt, NULL);
     }
+    if (request->kind == REQUEST_CHUNK_PUT) {
+        out->kind = CMD_CHUNK_PUT;
+        return codec_decode(&schema_chunk_put, request->body, arena, &out->chunk_put, NULL);
+    }
     if (request->kind == REQUEST_QUOTA) {
         out->kind = CMD_QUOTA;
         return codec_decode(&schema_quota, request->body, arena, &out->quota, NULL);
@@ -168,6 +172,7 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
     case REQUEST_BATCH:
         out->kind = CMD_BATCH;
         return codec_decode(&schema_batch, request->body, arena, &out->batch, NULL);
+    case REQUEST_CHUNK_PUT:
     case REQUEST_RECEIPT:
     case REQUEST_SERVE_RECORD:
     case REQUEST_LOGIN_RECORD:

@@ -77,7 +77,8 @@ static void defaults(struct replica_options *options)
                                             .cut_bytes = (uint64_t)16 << 20,
                                             .lag_bytes_max = (uint64_t)256 << 20,
                                             .client_count_max = CLIENT_CONNECTIONS_MAX,
-                                            .free_bytes_low = (uint64_t)128 << 20};
+                                            .free_bytes_low = (uint64_t)128 << 20,
+                                            .free_bytes_for_uploads = (uint64_t)512 << 20};
 #define DEFAULT(field)                                                                             \
     if (options->field == 0)                                                                       \
     options->field = shipped.field
@@ -111,6 +112,7 @@ static void defaults(struct replica_options *options)
     DEFAULT(lag_bytes_max);
     DEFAULT(client_count_max);
     DEFAULT(free_bytes_low);
+    DEFAULT(free_bytes_for_uploads);
 #undef DEFAULT
     if (options->flush_bytes > options->window_bytes_busy / 2)
         options->flush_bytes = options->window_bytes_busy / 2;

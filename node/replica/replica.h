@@ -142,6 +142,7 @@ struct replica_options {
                                    before it campaigns; 0: ten seconds */
     size_t client_count_max;      /* connections; 0: CLIENT_CONNECTIONS_MAX */
     uint64_t free_bytes_low;      /* disk space below which new starts are refused; 0: 128 MiB */
+    uint64_t free_bytes_for_uploads; /* the same for large values; 0: 512 MiB */
 };
 
 /* What the disk held, as replica_restore found it. */

@@ -22,6 +22,7 @@ static inline enum table_place table_place(enum row_table table)
     case TABLE_STOPPED:
     case TABLE_ATTRIBUTES:
     case TABLE_SEARCH:
+    case TABLE_CHUNK:
         return PLACE_STORE;
     case TABLE_DEFINITION:
     case TABLE_INSTANCE:
@@ -32,6 +33,7 @@ static inline enum table_place table_place(enum row_table table)
     case TABLE_ATTEMPT:
     case TABLE_AUDIT:
     case TABLE_EVENT_ID:
+    case TABLE_MEMBER:
         return PLACE_BY_KEY;
     case TABLE_META:
     case TABLE_LATEST:
@@ -54,6 +56,8 @@ static inline enum table_place table_place(enum row_table table)
     case TABLE_BATCH_OPEN:
     case TABLE_FAIL_FAST:
     case TABLE_QUOTA:
+    case TABLE_HOLDER:
+    case TABLE_SET_ASIDE:
         return PLACE_IN_ORDER;
     }
     return PLACE_IN_ORDER;

@@ -36,6 +36,7 @@ struct field {
     uint8_t kind; /* enum field_kind */
     bool is_required;
     bool is_list;    /* struct list: elements of `kind` */
+    bool takes_handles; /* FIELD_VALUE: see proto/value/handle.h */
     uint16_t offset; /* in the struct */
     uint32_t max; /* bytes of a string, binary or value; elements of a list (0: FRAME_BYTES_MAX) */
     const struct schema *schema; /* FIELD_MESSAGE */

@@ -9,6 +9,7 @@
 
 #include "proto/base/utf8.h"
 #include "proto/codec/codec_loops.h"
+#include "proto/value/handle.h"
 #include "proto/value/value_head.h"
 
 static enum pawl_error fail(const struct decoder *decoder, const struct field *field,
@@ -93,7 +94,9 @@ enum pawl_error value_decode(struct decoder *decoder, const struct field *field,
         limits = (struct value_limits){.depth_max = VALUE_STACK_MAX, .nodes_max = FRAME_BYTES_MAX};
     limits.bytes_max = field_bytes_max(field);
     struct pawl_diag detail;
-    const enum pawl_error error = value_check_next(&decoder->cursor, &limits, out, &detail);
+    const enum pawl_error error =
+        (field->takes_handles ? value_check_stored_next : value_check_next)(&decoder->cursor,
+                                                                            &limits, out, &detail);
     return error == PAWL_OK ? PAWL_OK : fail(decoder, field, error, detail.text);
 }
 

@@ -116,6 +116,8 @@ static const struct field attach_fields[] = {
     FIELD(struct msg_attach, fallback_count, 17, FIELD_U32,
           .meaning = "of the first types, which it takes only if no other worker serves them"),
     FIELD(struct msg_attach, can_confirm, 20, FIELD_BOOL, .meaning = "it confirms assignments"),
+    FIELD(struct msg_attach, takes_large_values, 21, FIELD_BOOL,
+          .meaning = "it can receive steps whose input has handles"),
 };
 const struct schema schema_attach = SCHEMA("attach", struct msg_attach, attach_fields);
 
@@ -165,13 +167,14 @@ static const struct field response_fields[] = {
           .meaning = "of the request"),
     FIELD(struct msg_response, error, 2, FIELD_U32, .meaning = "0: success"),
     FIELD(struct msg_response, detail, 3, FIELD_STRING, .meaning = "for people"),
-    FIELD(struct msg_response, answer, 4, FIELD_VALUE, .meaning = "a map"),
+    FIELD(struct msg_response, answer, 4, FIELD_VALUE, .takes_handles = true, .meaning = "a map"),
     FIELD(struct msg_response, index, 5, FIELD_U64,
           .meaning = "the answer is as of this log index"),
     FIELD(struct msg_response, reason, 6, FIELD_STRING, .meaning = "of an error, for programs"),
     FIELD(struct msg_response, values, 7, FIELD_VALUE, .meaning = "a map; of the reason"),
     FIELD(struct msg_response, states_reasons, 8, FIELD_BOOL,
           .meaning = "an error without a reason has none"),
+    FIELD(struct msg_response, run, 9, FIELD_ID, .meaning = "of a result that has handles"),
 };
 SCHEMA_LOOPS(response)
 const struct schema schema_response = SCHEMA_LOOPED("response", struct msg_response, response);
@@ -185,7 +188,7 @@ static const struct field start_fields[] = {
           .meaning = "empty: the newest"),
     FIELD(struct msg_start, workflow_id, 4, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "empty: the request id"),
-    FIELD(struct msg_start, input, 5, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+    FIELD(struct msg_start, input, 5, FIELD_VALUE, .takes_handles = true, .max = VALUE_BYTES_MAX,
           .meaning = "empty: null"),
     FIELD(struct msg_start, on_conflict, 6, FIELD_U8,
           .meaning = "when the workflow id runs: 0 fail, 1 use existing, 2 terminate it, 3 queue"),
@@ -255,11 +258,11 @@ static const struct field report_fields[] = {
           .meaning = "of the hand-out"),
     FIELD(struct msg_report, outcome, 4, FIELD_U8, .is_required = true,
           .meaning = "1 completed, 2 failed, 3 never begun, 4 handed over, 5 detached"),
-    FIELD(struct msg_report, output, 5, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+    FIELD(struct msg_report, output, 5, FIELD_VALUE, .takes_handles = true, .max = VALUE_BYTES_MAX,
           .meaning = "of a completed step"),
     FIELD(struct msg_report, fault, 6, FIELD_MESSAGE, .schema = &schema_fault,
           .meaning = "of a failed step"),
-    FIELD(struct msg_report, turn, 20, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+    FIELD(struct msg_report, turn, 20, FIELD_VALUE, .takes_handles = true, .max = VALUE_BYTES_MAX,
           .meaning = "of a function, with a completed step"),
     FIELD(struct msg_report, warning, 30, FIELD_STRING, .max = WARNING_BYTES_MAX,
           .meaning = "for the history, one on each line"),
@@ -314,6 +317,10 @@ const struct schema schema_target = SCHEMA_LOOPED("target", struct msg_target, t
 #define WIRE_VALUE  FIELD_VALUE
 #define WIRE_TABLE  FIELD_BINARY
 
+#define CONTROL_IS(a, b) (offsetof(struct msg_control, a) == offsetof(struct msg_control, b))
+#define IS_PAYLOAD(member)                                                                         \
+    (CONTROL_IS(member, input) || CONTROL_IS(member, output) || CONTROL_IS(member, variables))
+
 static const struct field control_fields[] = {
     FIELD(struct msg_control, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "empty: default"),
@@ -325,7 +332,8 @@ static const struct field control_fields[] = {
                      "9 move, 10 migrate, 11 fork, 20 give up, 21 delete with children, "
                      "28 skip signals, 29 settle"),
 #define REPAIR_OPTION(member, number, kind, max_, meaning_, ...)                                   \
-    FIELD(struct msg_control, member, number, WIRE_##kind, .max = (max_), .meaning = (meaning_)),
+    FIELD(struct msg_control, member, number, WIRE_##kind, .max = (max_),                          \
+          .takes_handles = IS_PAYLOAD(member), .meaning = (meaning_)),
 #include "proto/messages/repair_options.def"
     FIELD(struct msg_control, required_level, 127, FIELD_U32,
           .meaning = "the cluster version that the options need"),
@@ -351,7 +359,7 @@ static const struct field publish_fields[] = {
           .meaning = "to start"),
     FIELD(struct msg_publish, version, 11, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "to start"),
-    FIELD(struct msg_publish, input, 12, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+    FIELD(struct msg_publish, input, 12, FIELD_VALUE, .takes_handles = true, .max = VALUE_BYTES_MAX,
           .meaning = "to start"),
     FIELD(struct msg_publish, on_reuse, 13, FIELD_U8, .meaning = "to start"),
     FIELD(struct msg_publish, baggage, 14, FIELD_STRING, .max = BAGGAGE_BYTES_MAX,
@@ -601,7 +609,7 @@ static const struct field handout_fields[] = {
           .meaning = "of the run"),
     FIELD(struct msg_handout, idempotency_key, 8, FIELD_STRING, .max = 256,
           .meaning = "the same over all attempts"),
-    FIELD(struct msg_handout, input, 9, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+    FIELD(struct msg_handout, input, 9, FIELD_VALUE, .takes_handles = true, .max = VALUE_BYTES_MAX,
           .meaning = "arguments"),
     FIELD(struct msg_handout, deadline_ms, 10, FIELD_U64, .meaning = "cluster clock; 0: none"),
     FIELD(struct msg_handout, is_at_most_once, 11, FIELD_BOOL, .meaning = "never handed out again"),

@@ -117,6 +117,7 @@ struct msg_attach {
     struct bytes namespace_name; /* whose steps it serves; empty: "default" */
     uint32_t fallback_count;     /* it is only a fallback for this many types, which come first */
     bool can_confirm;            /* it follows `confirm_ms` of the response */
+    bool takes_large_values;     /* it can restore an input that has handles */
     /* Of a worker, for people: */
     struct bytes program, version, host;
     uint32_t pid;
@@ -162,6 +163,7 @@ struct msg_response {
     uint64_t index;              /* the answer is as of this log index */
     struct bytes reason, values; /* of an error, as in struct reason */
     bool states_reasons;         /* set in every error, except by releases that have no reasons */
+    struct id128 run;            /* of a RESULT that has handles: it holds their members */
 };
 
 enum conflict_policy {

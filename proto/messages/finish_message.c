@@ -10,7 +10,7 @@ static const struct field finish_fields[] = {
           .meaning = "the idempotency key of the step, or its callback token"),
     FIELD(struct msg_finish, outcome, 3, FIELD_U8, .is_required = true,
           .meaning = "completed or failed"),
-    FIELD(struct msg_finish, output, 4, FIELD_VALUE, .max = VALUE_BYTES_MAX,
+    FIELD(struct msg_finish, output, 4, FIELD_VALUE, .takes_handles = true, .max = VALUE_BYTES_MAX,
           .meaning = "of a completed step"),
     FIELD(struct msg_finish, fault, 5, FIELD_MESSAGE, .schema = &schema_fault,
           .meaning = "of a failed step"),

@@ -39,6 +39,7 @@ enum {
     LEVEL_ENDED_LOGINS = 17,    /* a credential lists the browser sessions that have logged out */
     LEVEL_ASKED_GAPS = 17,      /* a migration asks before it skips an approval or a value */
     LEVEL_OWN_SETTLEMENTS = 17, /* a function can settle a failure that it has caught */
+    LEVEL_LARGE_VALUES = 17,    /* a value can have members that are stored in chunks */
 };
 #define OLDEST_RELEASE "0.8.0" /* that supports OLDEST_LEVEL */
 

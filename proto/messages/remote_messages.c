@@ -1,6 +1,7 @@
 #include "proto/messages/remote_messages.h"
 
 #include "proto/base/limits.h"
+#include "proto/large/member.h"
 #include "proto/text/json.h"
 
 static const struct field worker_fields[] = {
@@ -32,6 +33,8 @@ static const struct field poll_fields[] = {
     FIELD(struct msg_poll, host, 9, FIELD_STRING, .max = NAME_BYTES_MAX,
           .meaning = "host on which it runs"),
     FIELD(struct msg_poll, pid, 10, FIELD_U32, .meaning = "its process ID"),
+    FIELD(struct msg_poll, takes_large_values, 11, FIELD_BOOL,
+          .meaning = "it can receive steps whose input has handles"),
 };
 const struct schema schema_poll = SCHEMA("poll", struct msg_poll, poll_fields);
 
@@ -115,6 +118,34 @@ static const struct field progress_fields[] = {
 };
 const struct schema schema_progress = SCHEMA("progress", struct msg_progress, progress_fields);
 
+static const struct field chunk_put_fields[] = {
+    FIELD(struct msg_chunk_put, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "empty: default"),
+    FIELD(struct msg_chunk_put, handle, 2, FIELD_VALUE, .is_required = true, .takes_handles = true,
+          .max = HANDLE_BYTES, .meaning = "of the member"),
+    FIELD(struct msg_chunk_put, digests, 3, FIELD_BINARY, .max = MEMBER_DIGESTS_BYTES_MAX,
+          .meaning = "of all its chunks"),
+    FIELD(struct msg_chunk_put, index, 4, FIELD_U32, .meaning = "of the chunk"),
+    FIELD(struct msg_chunk_put, data, 5, FIELD_BINARY, .max = MEMBER_CHUNK_BYTES_MAX,
+          .meaning = "the chunk; absent: only ask which one is missing"),
+};
+const struct schema schema_chunk_put = SCHEMA("chunk-put", struct msg_chunk_put, chunk_put_fields);
+
+static const struct field chunk_get_fields[] = {
+    FIELD(struct msg_chunk_get, namespace_name, 1, FIELD_STRING, .max = NAME_BYTES_MAX,
+          .meaning = "of the run; empty: any, or with a fence default"),
+    FIELD(struct msg_chunk_get, run, 2, FIELD_ID, .meaning = "that holds the member"),
+    FIELD(struct msg_chunk_get, id, 3, FIELD_BINARY, .max = MEMBER_ID_BYTES,
+          .meaning = "of the member"),
+    FIELD(struct msg_chunk_get, index, 4, FIELD_U32, .meaning = "of the chunk"),
+    FIELD(struct msg_chunk_get, worker, 5, FIELD_ID,
+          .meaning = "that holds the step; none: the connection's session"),
+    FIELD(struct msg_chunk_get, fence, 6, FIELD_MESSAGE, .schema = &schema_fence,
+          .meaning = "of the assignment, instead of the run"),
+    FIELD(struct msg_chunk_get, session, 7, FIELD_ID, .meaning = "set by the node"),
+};
+const struct schema schema_chunk_get = SCHEMA("chunk-get", struct msg_chunk_get, chunk_get_fields);
+
 static enum pawl_error size_check(const char *what, struct bytes value, size_t bytes_max,
                                   struct pawl_diag *diag)
 {
@@ -165,4 +196,6 @@ const struct schema *const remote_schemas[] = {&schema_worker,
                                                &schema_progress,
                                                &schema_turns,
                                                &schema_stream,
+                                               &schema_chunk_put,
+                                               &schema_chunk_get,
                                                NULL};

@@ -32,6 +32,7 @@ struct msg_poll {
     uint32_t wait_ms;
     struct bytes program, version, host;
     uint32_t pid;
+    bool takes_large_values; /* as in struct msg_attach */
 };
 
 struct msg_reports {
@@ -75,6 +76,32 @@ struct msg_progress {
     struct list streams; /* struct msg_stream */
 };
 
+/* Uploads a large member (proto/large/member.h). Any client can send it. */
+struct msg_chunk_put {
+    struct bytes namespace_name; /* empty: "default" */
+    struct bytes handle;         /* value */
+    struct bytes digests;        /* of all chunks */
+    uint32_t index;
+    struct bytes data; /* the chunk; empty: only ask which one is missing */
+};
+
+struct msg_chunk_get {
+    struct bytes namespace_name; /* see chunk_get_scope */
+    struct id128 run;            /* only of CHUNK_GET; otherwise the fence names it */
+    struct bytes id;             /* of the member */
+    uint32_t index;
+    struct id128 worker; /* the ID of a remote worker; none: the connection's session */
+    struct msg_fence fence;
+    struct id128 session; /* the node replaces what a client sends */
+};
+
+/* Returns the namespace that the run must have. Empty: any. */
+static inline struct bytes chunk_get_scope(enum request_kind kind, const struct msg_chunk_get *get)
+{
+    return get->namespace_name.size > 0 || kind == REQUEST_CHUNK_GET ? get->namespace_name
+                                                                     : BYTES_LITERAL("default");
+}
+
 /* Each returns PAWL_E_LIMIT, with a text that names the limit, if the value exceeds one. */
 MUST_USE enum pawl_error checkpoint_value_check(struct bytes value, struct pawl_diag *diag);
 MUST_USE enum pawl_error progress_value_check(struct bytes value, struct pawl_diag *diag);
@@ -82,7 +109,7 @@ MUST_USE enum pawl_error progress_value_check(struct bytes value, struct pawl_di
 struct bytes step_log_tail(struct bytes log, size_t bytes_max);
 
 extern const struct schema schema_poll, schema_reports, schema_leave, schema_save, schema_progress,
-    schema_turns; /* a struct msg_save without a value */
+    schema_chunk_put, schema_chunk_get, schema_turns; /* a struct msg_save without a value */
 
 /* Every schema of this file, ending with NULL; for tests. */
 extern const struct schema *const remote_schemas[];

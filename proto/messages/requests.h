@@ -64,6 +64,8 @@
     X(DECIDED, START_AT, 237, &schema_start, TIMED, START)                                         \
     /* CONTROL with `required_level`, which covers all later options. */                           \
     X(DECIDED, CONTROL_VERSIONED, 234, &schema_control, TIMED, CONTROL)                            \
+    /* Needs start, serve, signal, control or callback. It answers with {next}. */                 \
+    X(DECIDED, CHUNK_PUT, 150, &schema_chunk_put, NONE, NONE)                                      \
     /* The same with a `visit`. An older node rejects these, but would skip the field. */          \
     X(DECIDED, CONTROL_AT, 100, &schema_control, TIMED, CONTROL)                                   \
     X(DECIDED, PUBLISH_AT, 101, &schema_publish, TIMED, SIGNAL)
@@ -101,6 +103,9 @@
     X(READ, WORKER_DRAIN, 42, &schema_workers, NONE,                                               \
       CONTROL)                                  /* the same, of those that it meant */             \
     X(READ, FIND, 45, &schema_list, NONE, READ) /* {instances[], next, ..} or {count, next, ..} */ \
+    X(READ, CHUNK_GET, 151, &schema_chunk_get, NONE, READ) /* {size, handle, data} */              \
+    /* The same for the worker that holds a fence of the run. */                                   \
+    X(READ, STEP_CHUNK_GET, 152, &schema_chunk_get, NONE, SERVE)                                   \
     X(READ, ORPHANS, 127, &schema_list, NONE, READ) /* {orphans[], truncated} */                   \
     X(READ, STEPS, 46, &schema_list, NONE, READ)    /* {steps[], areMore}: a line for each type */ \
     X(READ, EVENTS, 50, &schema_events, NONE, READ) /* {events[], next, ..}, oldest first */

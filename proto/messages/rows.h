@@ -53,8 +53,13 @@ enum row_table {
     TABLE_BATCH_OPEN = 33, /* the same key -> how far it has come, until then */
     TABLE_FAIL_FAST = 34,  /* a key of TABLE_READY -> nothing: that step waits for no breaker */
     TABLE_QUOTA = 35,      /* namespace -> what it may use, and what it does */
+    TABLE_MEMBER = 36,     /* member ID -> a large member: its upload, and who keeps it */
+    TABLE_CHUNK = 37,      /* member ID, index -> one chunk */
+    TABLE_HOLDER = 38,     /* run, member ID -> nothing: the run keeps that member */
+    TABLE_SET_ASIDE = 39,  /* a key like those of TABLE_READY -> nothing: that step waits for a
+                              worker that takes large values */
 };
-enum { TABLE_COUNT = 36 };
+enum { TABLE_COUNT = 40 };
 enum { TOPIC_GROUP_BYTES = 8 + 1 + 8 }; /* question, kind and answer in a key of TABLE_TOPIC */
 
 /* In TABLE_META: ids of the clusters whose backup this one was made of, 16 bytes each, the newest

@@ -90,3 +90,13 @@ bool value_is_dense(struct bytes value)
 {
     return value.size > DENSE_VALUE_NODES && value_node_count(value) > DENSE_VALUE_NODES;
 }
+
+uint64_t value_whole_size(struct bytes value)
+{
+    struct value_cursor cursor = value_cursor_of(value);
+    struct value_handle handle;
+    uint64_t size = value.size;
+    while (handle_next(&cursor, &handle))
+        size = size - HANDLE_BYTES + handle.size;
+    return size;
+}

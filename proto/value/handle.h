@@ -33,6 +33,8 @@ bool value_handle(struct bytes value, struct value_handle *handle_out);
 /* Moves the cursor past the next handle, at any depth. Returns false if there is none. */
 bool handle_next(struct value_cursor *cursor, struct value_handle *handle_out);
 bool value_has_handle(struct bytes value);
+/* Returns the bytes that the value has once its members are restored. */
+uint64_t value_whole_size(struct bytes value);
 
 /* Counts scalars, keys, arrays and maps. */
 size_t value_node_count(struct bytes value);

@@ -25,7 +25,7 @@ SHELL, EXEC, ADMIN, AUTHORING, EXPORT, MONITOR, VOCABULARY, RESOURCES, RULES, TR
 # room: (rooms it may use, libraries it may use), each below what it uses
 ARROWS = {
     "raft": ([], []),
-    "proto": ([], ["msgpack", "sodium", "yaml"]),
+    "proto": ([], ["msgpack", "sodium", "yaml", "zstd"]),
     "runtime": (["proto", "workflow/time"], ["sodium"]),
     "workflow/regex": (["proto"], ["oniguruma"]),
     "workflow/time": (["proto"], []),

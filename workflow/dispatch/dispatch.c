@@ -6,8 +6,9 @@
  * 3. A type's turn is the number of the session picked last; the next pick looks at higher numbers
  * first.
  * 4. A type stands in the list of offers exactly while steps of it may wait and a member has
- * credit.
- * 5. What is done for every step costs the logarithm of the number of sessions at most.
+ * credit, or steps are set aside and a member that takes large values has credit.
+ * 5. What is done for every step costs the logarithm of the number of sessions at most, unless
+ * only some members of its type take large values.
  */
 #include "workflow/dispatch/dispatch.h"
 
@@ -33,9 +34,11 @@ struct type_row {
     uint8_t *freedoms; /* of each member */
     size_t member_count, member_capacity;
     size_t free_count;
+    size_t large_count;             /* of the members that take large values */
     bool has_fallback, has_regular; /* among its members; the second is valid with the first */
     uint64_t turn;
     bool has_waiting; /* steps of it may wait for a session */
+    bool has_set_aside; /* dispatch.h, 8 */
     uint64_t from_us; /* and cannot leave before; 0: now */
     bool is_plain;    /* dispatch.h, 4 */
     bool is_offer;
@@ -49,7 +52,7 @@ struct session {
     uint64_t number;
     uint32_t credit, taken;
     uint32_t offered_credit; /* equals `credit` unless the session is paused */
-    bool is_paused, confirms;
+    bool is_paused, confirms, takes_large;
     uint64_t heard_count;    /* its take_count when it was last heard */
     uint64_t take_count;     /* ever */
     bool is_last;            /* since one of its hand-outs was withdrawn */
@@ -151,10 +154,19 @@ static void offer_append(struct dispatch *dispatch, struct type_row *type)
     type->is_offer = true;
 }
 
+static bool has_free_for_large(const struct type_row *type)
+{
+    for (size_t i = 0; i < type->member_count && type->large_count > 0; i++)
+        if (type->freedoms[i] != BUSY && type->members[i]->takes_large)
+            return true;
+    return false;
+}
+
 /* In the list or not, by what is so now. */
 static void offer_settle(struct dispatch *dispatch, struct type_row *type)
 {
-    const bool is_offer = type->has_waiting && type->from_us == 0 && type->free_count > 0;
+    const bool is_offer = (type->has_waiting && type->from_us == 0 && type->free_count > 0) ||
+                          (type->has_set_aside && has_free_for_large(type));
     if (is_offer && !type->is_offer)
         offer_append(dispatch, type);
     else if (!is_offer && type->is_offer)
@@ -361,6 +373,7 @@ static bool member_insert(struct dispatch *dispatch, struct type_row *type, stru
     type->members[place] = session;
     type->freedoms[place] = session->freedom;
     type->member_count++;
+    type->large_count += session->takes_large;
     type->free_count += session->freedom != BUSY;
     session->types[session->type_count++] = type;
     offer_settle(dispatch, type);
@@ -376,6 +389,7 @@ static void member_remove(struct dispatch *dispatch, struct type_row *type,
     memmove(type->members + place, type->members + place + 1, after * sizeof(struct session *));
     memmove(type->freedoms + place, type->freedoms + place + 1, after);
     type->member_count--;
+    type->large_count -= session->takes_large;
     offer_settle(dispatch, type);
 }
 
@@ -517,6 +531,21 @@ enum pawl_error dispatch_session_put_for(struct dispatch *dispatch, struct id128
             share_force(&type->share, holder, pool, 1);
     }
     return PAWL_OK;
+}
+
+void dispatch_session_take_large(struct dispatch *dispatch, struct id128 id, bool takes_large)
+{
+    struct session *session = session_find(dispatch, id);
+    assert(session != NULL);
+    if (session->takes_large == takes_large)
+        return;
+
+    session->takes_large = takes_large;
+    for (size_t i = 0; i < session->type_count; i++) {
+        struct type_row *type = session->types[i];
+        type->large_count = takes_large ? type->large_count + 1 : type->large_count - 1;
+        offer_settle(dispatch, type);
+    }
 }
 
 void dispatch_session_remove(struct dispatch *dispatch, struct id128 id)
@@ -772,7 +801,8 @@ static bool is_owed(const struct session *session)
     if ((session->take_count + 1) % ((uint64_t)session->credit * OWED_AFTER + 1) != 0)
         return false;
     for (size_t i = 0; i < session->type_count; i++)
-        if (session->types[i]->has_waiting && session->types[i]->from_us == 0)
+        if ((session->types[i]->has_waiting && session->types[i]->from_us == 0) ||
+            (session->types[i]->has_set_aside && session->takes_large))
             return true;
     return false;
 }
@@ -846,6 +876,35 @@ bool dispatch_pick_brief(const struct dispatch *dispatch, struct bytes type_name
     return member_pick(type, session, draft, session_out);
 }
 
+static bool all_take_large(const struct type_row *type)
+{
+    return type->large_count == type->member_count || WF_MUTANT(LARGE_TO_ANYBODY);
+}
+
+bool dispatch_all_take_large(const struct dispatch *dispatch, struct bytes type_name)
+{
+    const struct type_row *type = type_find(dispatch, type_name);
+    return type == NULL || all_take_large(type);
+}
+
+bool dispatch_pick_large(const struct dispatch *dispatch, struct bytes type_name,
+                         struct dispatch_draft *draft, struct id128 *session_out)
+{
+    struct type_row *type = type_find(dispatch, type_name);
+    if (type == NULL)
+        return false;
+    if (all_take_large(type))
+        return member_pick(type, member_next(dispatch, type, draft), draft, session_out);
+
+    const struct dispatch_pick_row *pick = draft_pick_of(draft, type);
+    const struct session *nearest = NULL;
+    for (size_t i = 0; i < type->member_count && type->large_count > 0; i++)
+        if (type->freedoms[i] != BUSY && type->members[i]->takes_large &&
+            has_credit(type->members[i], draft))
+            nearest = nearer(nearest, type->members[i], pick != NULL ? pick->turn : type->turn);
+    return member_pick(type, nearest, draft, session_out);
+}
+
 bool dispatch_runtime_note(const struct dispatch *dispatch, struct id128 session,
                            struct bytes runtime, struct dispatch_draft *draft)
 {
@@ -913,6 +972,15 @@ void dispatch_type_waits(struct dispatch *dispatch, struct bytes name, uint64_t 
     offer_settle(dispatch, type);
 }
 
+void dispatch_type_has_set_aside(struct dispatch *dispatch, struct bytes name)
+{
+    struct type_row *type = type_find(dispatch, name);
+    if (type == NULL)
+        return;
+    type->has_set_aside = true;
+    offer_settle(dispatch, type);
+}
+
 void dispatch_know_plain(struct dispatch *dispatch, struct bytes name, bool is_plain)
 {
     struct type_row *type = type_find(dispatch, name);
@@ -959,7 +1027,7 @@ bool dispatch_offer_take(struct dispatch *dispatch, struct bytes *type_out)
         if (other->offer_number < type->offer_number)
             type = other;
     type->offer_number = ++dispatch->offer_count;
-    type->has_waiting = false;
+    type->has_waiting = type->has_set_aside = false;
     offer_remove(dispatch, type);
     *type_out = type->name;
     return true;

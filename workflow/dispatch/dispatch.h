@@ -16,6 +16,8 @@
  * number doubles. This only orders the sessions, so no free slot stays unused.
  * 7. A session's runtime is unknown until a function fails on it after a change of runtime. Workers
  * cannot announce it, because older gateways reject a poll with further members.
+ * 8. A step with a large value goes only to a session that takes large values. While none of those
+ * has credit, the step is set aside, so that it does not block the queue of its type.
  *
  * What is called a type here is a step type of one namespace, under one name: step_type_name. So no
  * worker ever sees the steps of another namespace.
@@ -57,6 +59,8 @@ MUST_USE enum pawl_error dispatch_session_put_for(struct dispatch *dispatch, str
  * only while no other session offers credit for them, apart from other fallbacks. */
 void dispatch_session_fall_back(struct dispatch *dispatch, struct id128 session,
                                 const struct bytes *types, size_t type_count);
+/* Follows a put. A new session takes no large values. */
+void dispatch_session_take_large(struct dispatch *dispatch, struct id128 session, bool takes_large);
 void dispatch_session_remove(struct dispatch *dispatch, struct id128 session);
 /* A paused session keeps its types and its steps, but has no credit, even if it is put again. */
 void dispatch_session_pause(struct dispatch *dispatch, struct id128 session, bool is_paused);
@@ -111,6 +115,11 @@ bool dispatch_pick_plain(const struct dispatch *dispatch, struct bytes type,
  * takes it up to twice its credit. */
 bool dispatch_pick_brief(const struct dispatch *dispatch, struct bytes type,
                          struct dispatch_draft *draft, struct id128 *session_out);
+/* Like dispatch_pick, among the sessions that take large values. */
+bool dispatch_pick_large(const struct dispatch *dispatch, struct bytes type,
+                         struct dispatch_draft *draft, struct id128 *session_out);
+/* Returns whether every session that serves the type takes large values. */
+bool dispatch_all_take_large(const struct dispatch *dispatch, struct bytes type);
 /* Notes a session's runtime, which is empty if its SDK states none. Returns true if the runtime was
  * unknown. The name must live as long as the draft. */
 bool dispatch_runtime_note(const struct dispatch *dispatch, struct id128 session,
@@ -128,6 +137,9 @@ void dispatch_adopt(const struct dispatch_draft *draft);
  * type that nobody serves is not remembered: when a session is put, say again what may wait for it.
  */
 void dispatch_type_waits(struct dispatch *dispatch, struct bytes type, uint64_t from_us);
+/* While steps of the type are set aside, it is offered whenever a session that takes large values
+ * has credit. The offer clears that. */
+void dispatch_type_has_set_aside(struct dispatch *dispatch, struct bytes type);
 /* Until that is said it is not plain. */
 void dispatch_know_plain(struct dispatch *dispatch, struct bytes type, bool is_plain);
 bool dispatch_is_plain(const struct dispatch *dispatch, struct bytes type);

@@ -1,3 +1,3 @@
 pawl_room(query
-  FOLDERS index scan code effects live people usage .
+  FOLDERS index scan code effects large live people usage .
   ROOMS run filter definition rows gate proto)

@@ -10,6 +10,7 @@
 #include "workflow/query/code/fresh_state.h"
 #include "workflow/query/code/used_functions.h"
 #include "workflow/query/effects/lasting_work.h"
+#include "workflow/query/large/chunk_get.h"
 #include "workflow/query/live/live.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/scan/descendants.h"
@@ -464,6 +465,10 @@ enum pawl_error wf_query_scope(enum request_kind kind, struct bytes body, struct
         TRY(codec_decode(schema, body, arena, &tasks, NULL));
         *namespace_out = tasks.namespace_name;
         is_one = tasks.id.size > 0;
+    } else if (schema == &schema_chunk_get) {
+        struct msg_chunk_get get;
+        TRY(codec_decode(schema, body, arena, &get, NULL));
+        *namespace_out = chunk_get_scope(kind, &get);
     } else if (schema == &schema_incidents) {
         TRY(codec_decode(schema, body, arena, &incidents, NULL));
         *namespace_out = incidents.namespace_name;
@@ -516,6 +521,9 @@ static enum pawl_error query_answer(struct query *query, enum request_kind kind,
     case REQUEST_DEFINITION_SHOW:
         TRY(codec_decode(&schema_definition, body, query->arena, &wanted, query->diag));
         return query_definition_show(query, &wanted, answer_out);
+    case REQUEST_CHUNK_GET:
+    case REQUEST_STEP_CHUNK_GET:
+        return query_chunk(query, kind, body, answer_out, run_out);
     case REQUEST_INCIDENTS:
         return query_incidents(query, body, answer_out);
     case REQUEST_TASKS:

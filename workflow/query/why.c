@@ -65,6 +65,7 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, is_type_first, 43, FIELD_BOOL),
     FIELD(struct wait, is_limit_paused, 44, FIELD_BOOL),
     FIELD(struct wait, slot, 45, FIELD_BINARY),
+    FIELD(struct wait, has_large_value, 46, FIELD_BOOL),
     FIELD(struct wait, fence_index, 50, FIELD_U64),
     FIELD(struct wait, fence_ordinal, 51, FIELD_U32),
     FIELD(struct wait, step_count, 52, FIELD_U32),
@@ -167,6 +168,7 @@ static enum pawl_error limit_tell(struct search *search, const struct step_row *
                                   struct wait *wait)
 {
     uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
+    wait->has_large_value = step->has_large_value;
     if (step_state_of(step) != STEP_READY || step->queued.size == 0)
         return PAWL_OK;
     TRY(query_hold(search->query, step_type_name(search->run->row.namespace_name, step->type, room),

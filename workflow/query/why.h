@@ -92,6 +92,7 @@ struct wait {
     struct bytes events; /* WAIT_FOR_EVENT: a list of the filters that are not met yet */
     bool is_type_first;  /* WAIT_FOR_EVENT: `detail` starts with an event type */
     bool is_limit_paused;
+    bool has_large_value;   /* as in struct step_row */
     struct bytes slot;      /* WAIT_FOR_QUEUE of a limit: the values of its reason; else empty */
     uint32_t gathered;      /* WAIT_FOR_EVENT: the events that a task with `gather` has */
     uint64_t gather_due_us; /* when it completes without another one; 0: never */

@@ -26,13 +26,15 @@ struct crew {
     uint64_t places, taken; /* of the others */
 };
 
-static struct crew crew_of(const struct teller *teller, const struct wait *wait)
+/* With `is_large`, only the workers that take large values count. */
+static struct crew crew_of(const struct teller *teller, const struct wait *wait, bool is_large)
 {
     const struct worker_seen *all = teller->workers->now.elements;
     struct crew crew = {.count = 0};
     for (size_t i = 0; i < teller->workers->now.count; i++) {
         const struct worker_seen *worker = &all[i];
-        if (!worker_serves(worker, teller->why->namespace_name, wait->type))
+        if (!worker_serves(worker, teller->why->namespace_name, wait->type) ||
+            (is_large && !worker->takes_large_values))
             continue;
         if (crew.count < SHOWN_MAX)
             crew.at[crew.count] = worker;
@@ -118,11 +120,25 @@ static void nobody_tell(struct teller *teller, const struct wait *wait)
     }
 }
 
+static void too_old_tell(struct teller *teller, const struct wait *wait, const struct crew *crew)
+{
+    teller->because = REASON_WAIT_WORKERS_TOO_OLD;
+    say(teller, "the step has a value of more than 1 MiB, which needs a worker and a gateway of "
+                "0.9.0 or later; upgrade the workers of ");
+    say_type(teller, wait);
+    say_crew(teller, crew);
+}
+
 static void worker_tell(struct teller *teller, const struct wait *wait)
 {
-    const struct crew crew = crew_of(teller, wait);
-    if (crew.count == 0) {
+    const struct crew all = crew_of(teller, wait, false);
+    const struct crew crew = wait->has_large_value ? crew_of(teller, wait, true) : all;
+    if (all.count == 0) {
         nobody_tell(teller, wait);
+        return;
+    }
+    if (crew.count == 0) {
+        too_old_tell(teller, wait, &all);
         return;
     }
     if (crew.places > crew.taken) {
@@ -852,7 +868,7 @@ static void parts_pack(struct teller *teller, struct buffer *out, const struct w
 
 static void crew_pack(struct teller *teller, struct buffer *out, const struct wait *wait)
 {
-    const struct crew crew = crew_of(teller, wait);
+    const struct crew crew = crew_of(teller, wait, wait->has_large_value);
     const size_t shown = crew.count < SHOWN_MAX ? crew.count : SHOWN_MAX;
     pack_text(out, "workers");
     pack_array(out, (uint32_t)shown);

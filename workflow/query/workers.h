@@ -17,6 +17,7 @@ struct worker_seen {
     bool is_away;           /* it is not connected; what it has stays its own for a moment */
     bool is_leaving;        /* it stops, and finishes what it has; so does the next */
     bool is_drained;        /* a person has asked for that */
+    bool takes_large_values;
 };
 
 /* The last worker of a step type that nobody serves any more. */

@@ -31,6 +31,11 @@ enum wf_mutant {
     WF_MUTANT_EVENT_REPEATED,   /* a run does not know which events it has had */
     WF_MUTANT_EVENT_MISSED,     /* a task hears only of what comes after it has begun */
     WF_MUTANT_EVENT_WAITS_ON,   /* one that has begun a run is there for the next one too */
+    WF_MUTANT_CHUNKS_UNCHECKED, /* a run takes a member whose upload is incomplete */
+    WF_MUTANT_CHUNK_LEFT,       /* a deleted member leaves its first chunk */
+    WF_MUTANT_CLAIM_KEPT,       /* a deleted run still keeps its members */
+    WF_MUTANT_CHILD_UNHELD,     /* a child does not hold the members of its input */
+    WF_MUTANT_LARGE_TO_ANYBODY, /* a worker that cannot take large values gets one */
     WF_MUTANT_EVENT_UNTOLD,     /* that a run ends before it has taken an event is not told */
     WF_MUTANT_EVENT_UNOWED,     /* an event goes at its time, whoever has not come to it */
     WF_MUTANT_PRIORITY_PASSED,  /* new steps go past one that waits with a priority */

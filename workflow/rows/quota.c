@@ -59,7 +59,8 @@ struct quota_use quota_use_of(const struct run_row *row, size_t header_bytes)
     if (row->status == RUN_FORGOTTEN)
         return (struct quota_use){0, 0};
     return (struct quota_use){.open_count = run_status_is_open(row->status),
-                              .stored_bytes = (int64_t)(header_bytes + row->stored_bytes)};
+                              .stored_bytes =
+                                  (int64_t)(header_bytes + row->stored_bytes + row->member_bytes)};
 }
 
 enum pawl_error quota_use_read(struct bytes header, struct bytes namespace_name,

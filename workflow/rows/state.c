@@ -109,6 +109,8 @@ static const struct field step_row_fields[] = {
     FIELD(struct step_row, attempt_due_us, 101, FIELD_U64),
     FIELD(struct step_row, attempt_timer, 102, FIELD_U32),
     FIELD(struct step_row, may_repeat_child, 103, FIELD_BOOL),
+    FIELD(struct step_row, has_large_value, 110, FIELD_BOOL),
+    FIELD(struct step_row, is_set_aside, 111, FIELD_BOOL),
     FIELD(struct step_row, argument_notes, 124, FIELD_BINARY),
     FIELD(struct step_row, commits_workflow, 125, FIELD_BOOL),
     FIELD(struct step_row, write, 126, FIELD_U8),
@@ -460,6 +462,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, is_stop_awaited, 115, FIELD_BOOL),
     FIELD(struct run_row, is_cancel_kept, 116, FIELD_BOOL),
     FIELD(struct run_row, begun_index, 117, FIELD_U64),
+    FIELD(struct run_row, member_bytes, 123, FIELD_U64),
     FIELD(struct run_row, warned, 124, FIELD_BINARY),
 };
 _Static_assert(sizeof run_row_fields / sizeof run_row_fields[0] <= SCHEMA_FIELDS_MAX,
@@ -485,6 +488,7 @@ static const struct field run_use_fields[] = {
     FIELD(struct run_row, status, 1, FIELD_U8),
     FIELD(struct run_row, namespace_name, 4, FIELD_STRING),
     FIELD(struct run_row, stored_bytes, 34, FIELD_U64),
+    FIELD(struct run_row, member_bytes, 123, FIELD_U64),
 };
 const struct schema schema_run_use = SCHEMA("run-use", struct run_row, run_use_fields);
 

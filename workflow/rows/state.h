@@ -206,6 +206,8 @@ struct step_row {
     bool is_workless;      /* its child has failed without leaving any work */
     bool commits_workflow; /* only of a function, whose steps share a task */
     bool may_repeat_child; /* its next dispatch may repeat the work of its child */
+    bool has_large_value;  /* only a worker that takes large values gets it */
+    bool is_set_aside;     /* it is ready, but its row is in TABLE_SET_ASIDE */
     struct task_name name; /* of its task */
     struct bytes human;    /* struct human_task, encoded, while it has rows in the inbox */
     struct bytes items;    /* as in struct journal_event; gone once the step has ended */
@@ -547,6 +549,7 @@ struct run_row {
     bool may_have_rethrown;     /* when it last finished; `handled_count` then does not apply */
     struct list checkpoints;    /* struct checkpoint, oldest first */
     uint64_t stored_bytes;      /* of its journal, values, replies and turns, without their keys */
+    uint64_t member_bytes;      /* of the large members that it holds (values/member_row.h) */
     uint64_t since_index; /* the first log entry whose events `since: run` considers; 0: all */
     /* The log entry from which it has had its workflow ID (run/addressing/used_events.h). It is 0
      * in a continuation, in a run that cannot listen, and below cluster version 17. */
@@ -700,6 +703,7 @@ enum timer_kind {
     TIMER_DISCARD = 23,     /* deletes the compensations that `row` lists */
     TIMER_BACKLOG = 24,     /* drops the signals of the backlog in `row` */
     TIMER_REVOKED = 25,     /* the revoked step with the key `row` keeps its places no longer */
+    TIMER_MEMBER = 26,      /* the unclaimed member with the ID `after` is deleted */
 };
 
 enum errand_kind {

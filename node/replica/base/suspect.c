@@ -92,6 +92,8 @@ static uint64_t command_fingerprint(const struct command *command)
         return hash_message(hash, &schema_finish, &command->finish);
     case CMD_TASK:
         return hash_message(hash, &schema_task_act, &command->task);
+    case CMD_CHUNK_PUT:
+        return hash_number(hash_bytes(hash, command->chunk_put.handle), command->chunk_put.index);
     case CMD_RECEIPT:
         return hash_message(hash, &schema_receipt, &command->receipt);
     case CMD_SERVE_RECORD:

@@ -88,6 +88,8 @@ static bool copy_command(struct arena *arena, struct command *command)
         return codec_own(&schema_batch, arena, &command->batch);
     case CMD_BATCH_STEP:
         return codec_own(&schema_batch_step, arena, &command->batch_step);
+    case CMD_CHUNK_PUT:
+        return codec_own(&schema_chunk_put, arena, &command->chunk_put);
     case CMD_RECEIPT:
         return codec_own(&schema_receipt, arena, &command->receipt);
     case CMD_SERVE_RECORD:

@@ -261,6 +261,22 @@ bool members_lack_space(const struct partition *partition)
            quorum_free_bytes(partition) < partition->replica->options.free_bytes_low;
 }
 
+bool members_lack_upload_space(const struct partition *partition)
+{
+    const uint64_t wanted_bytes = partition->replica->options.free_bytes_for_uploads;
+    if (flush_lacks_space(&partition->flush, wanted_bytes))
+        return true;
+
+    const struct members *members = &partition->members;
+    for (size_t i = 0; i < members->count; i++) {
+        const struct member *member = &members->at[i];
+        if (!is_self(partition, member) && member->is_heard && member->who.votes != 0 &&
+            member->free_bytes < wanted_bytes)
+            return true;
+    }
+    return false;
+}
+
 uint32_t members_intended_voters(const struct partition *partition)
 {
     const struct replica *replica = partition->replica;

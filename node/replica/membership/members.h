@@ -48,6 +48,8 @@ uint64_t members_stored_index(const struct partition *partition);
 /* New work is refused: this node's store is full, or the worst node of the best quorum is below the
  * low mark. */
 bool members_lack_space(const struct partition *partition);
+/* Large values are refused as soon as any voter is short of space, since they would fill it. */
+bool members_lack_upload_space(const struct partition *partition);
 /* Returns the founder's address from the configuration or this node's formation file, or empty. */
 struct bytes members_founder(const struct partition *partition);
 /* See configuration_intended_voters. */

@@ -71,7 +71,8 @@ static enum pawl_error offer_keep(struct partition *partition, struct remote_wor
                                      .program = poll->program,
                                      .version = poll->version,
                                      .host = poll->host,
-                                     .pid = poll->pid};
+                                     .pid = poll->pid,
+                                     .takes_large_values = poll->takes_large_values};
     struct buffer *encoded = &partition->replica->frame;
     buffer_reset(encoded);
     if (connection_encode(&schema_attach, &offer, encoded) == 0)

@@ -3,6 +3,7 @@
 #include "node/replica/base/guard.h"
 #include "node/replica/base/partition.h"
 #include "node/replica/chaos/injection.h"
+#include "node/replica/membership/members.h"
 #include "node/replica/membership/timekeeper.h"
 #include "node/replica/requests/defects.h"
 #include "node/replica/requests/outcomes.h"
@@ -78,6 +79,8 @@ static void engine_decide(void *user)
     outcomes_describe(partition, &context);
     if (command->kind == CMD_TIMER_FIRE && timer_key_is_runless(command->timer_key))
         context.overtaken_us = timers_overtaken_us(partition);
+    if (command->kind == CMD_CHUNK_PUT)
+        context.lacks_upload_space = members_lack_upload_space(partition);
     if (command->kind == CMD_UNDEPLOY)
         context.is_scan_current = undeploys_is_current(partition, &command->undeploy);
     arena_reset(arena);

@@ -268,6 +268,8 @@ static bool conclude(struct partition *partition, const struct command *command,
     }
     if (command->kind == CMD_DISPATCH) {
         dispatch_know_plain(partition->dispatch, command->type, decision->is_plain);
+        if (decision->has_set_aside)
+            dispatch_type_has_set_aside(partition->dispatch, command->type);
         if (decision->has_more)
             dispatch_type_waits(partition->dispatch, command->type, decision->more_us);
     }
@@ -365,12 +367,13 @@ static enum pawl_error wait_for_rows(struct partition *partition, struct waiting
                : PAWL_E_NO_MEMORY;
 }
 
-/* The key of an event's ID or topic can depend on a generated run ID or on the time. An attempt
+/* The key of an event's ID, a topic or a holder can depend on a generated run ID or on the time. An attempt
  * with other random bits would then miss another row, again and again. */
 static bool must_keep_chance(const struct memory_reader *reader)
 {
     for (size_t i = 0; i < reader->missing_count; i++)
-        if (reader->missing[i].table == TABLE_EVENT_ID || reader->missing[i].table == TABLE_TOPIC)
+        if (reader->missing[i].table == TABLE_EVENT_ID || reader->missing[i].table == TABLE_TOPIC ||
+            reader->missing[i].table == TABLE_HOLDER)
             return true;
     return false;
 }

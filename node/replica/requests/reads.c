@@ -25,6 +25,7 @@
 #include "node/replica/sessions/connections.h"
 #include "node/replica/sessions/registry.h"
 #include "proto/reasons/reasons.h"
+#include "proto/value/handle.h"
 #include "workflow/privacy/redact.h"
 
 /* Answers of one turn; the rest waits for the next, so that heartbeats leave in time. */
@@ -90,6 +91,13 @@ static void answer_log(struct partition *partition, const struct reading *readin
     read_log_answer(partition->replica,
                     (struct logged_request){reading->origin, reading->kind, body_of(reading)}, run,
                     answer);
+}
+
+/* The answer to RESULT is the bare output, but a client needs the run to fetch its members. */
+static void holder_name(struct reading *reading, const struct id128 *run, struct bytes answer)
+{
+    if (reading->kind == REQUEST_RESULT && value_has_handle(answer))
+        reading->origin.run = run;
 }
 
 static void refuse(struct partition *partition, struct reading *reading, enum pawl_error error)
@@ -387,7 +395,8 @@ static bool wants_snapshot(enum request_kind kind)
            kind == REQUEST_BATCHES || kind == REQUEST_CREDENTIAL_LIST || kind == REQUEST_AUDIT ||
            kind == REQUEST_BACKUP || kind == REQUEST_CONTROL || kind == REQUEST_QUOTAS ||
            kind == REQUEST_UNDEPLOY || kind == REQUEST_EVALUATE || kind == REQUEST_ORPHANS ||
-           request_rule((uint8_t)kind)->schema == &schema_tasks;
+           request_rule((uint8_t)kind)->schema == &schema_tasks ||
+           request_rule((uint8_t)kind)->schema == &schema_chunk_get;
 }
 
 static bool waits_for_end(const struct reading *reading)
@@ -471,6 +480,7 @@ static size_t answer_from_memory(struct partition *partition, struct reading *re
         watch(partition, reading, query.run);
     } else {
         answer_log(partition, reading, query.run, query.answer);
+        holder_name(reading, &query.run, query.answer);
         respond(partition, reading, error_of_query(reading, error), query.reason,
                 bytes_string(query.diag.text), query.answer, index);
     }
@@ -563,6 +573,7 @@ void reads_queried(struct partition *partition, struct job *job)
         answer_orphans(partition, reading, job);
     } else if (reading != NULL) {
         answer_log(partition, reading, job->query.run, job->query.answer);
+        holder_name(reading, &job->query.run, job->query.answer);
         respond(partition, reading, error_of_query(reading, job->error), job->reason,
                 bytes_string(job->diag.text), job->query.answer, job->query.index);
     }

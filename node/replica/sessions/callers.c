@@ -122,7 +122,7 @@ enum pawl_error caller_permit_read(const struct credential_row *by, uint8_t requ
     struct bytes namespace_name = none;
     if (NODE_MUTANT(READ_BY_ANYBODY))
         return PAWL_OK;
-    if (verb_rule((uint8_t)verb)->scope == IN_NAMESPACE)
+    if (verb_rule((uint8_t)verb)->scope == IN_NAMESPACE || verb == VERB_SERVE)
         TRY(wf_query_scope((enum request_kind)request, body, arena, &namespace_name));
     /* These queries leave out the namespaces in which their viewer has no permission. */
     if (namespace_name.size == 0 && request_rule(request)->schema == &schema_tasks &&
@@ -138,12 +138,29 @@ enum pawl_error caller_permit_read(const struct credential_row *by, uint8_t requ
     return caller_permit(by, verb, namespace_name, none, diag);
 }
 
+/* A fence counts only with the session to which it was assigned. */
+static enum pawl_error session_stamp(struct partition *partition, uint64_t connection,
+                                     struct bytes body, struct job *job)
+{
+    struct msg_chunk_get get;
+    TRY(codec_decode(&schema_chunk_get, body, &job->arena, &get, NULL));
+
+    const struct client_connection *found = connection_find(partition->replica, connection);
+    const struct msg_remote_worker worker = {get.namespace_name, get.worker};
+    get.session =
+        found != NULL ? remote_sender_id(partition->replica, found, worker) : (struct id128){};
+    job->query.body = codec_encode_in(&job->arena, &schema_chunk_get, &get);
+    return job->query.body.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
 enum pawl_error caller_query_body(struct partition *partition, uint64_t connection,
                                   struct bytes body, struct job *job)
 {
     struct arena *arena = &job->arena;
     struct bytes *body_out = &job->query.body;
     struct msg_tasks tasks;
+    if (request_rule((uint8_t)job->query.kind)->schema == &schema_chunk_get)
+        return session_stamp(partition, connection, body, job);
     if (request_rule((uint8_t)job->query.kind)->schema != &schema_tasks) {
         *body_out = arena_copy(arena, body);
         return body_out->size == body.size ? PAWL_OK : PAWL_E_NO_MEMORY;

@@ -81,6 +81,8 @@ static size_t encode_response(struct origin origin, enum pawl_error error, struc
                                     .detail = error == PAWL_OK ? (struct bytes){NULL, 0} : detail,
                                     .answer = answer,
                                     .index = index};
+    if (origin.run != NULL)
+        response.run = *origin.run;
     if (error != PAWL_OK) {
         response.reason = reason.name;
         response.values = reason.values;

@@ -157,6 +157,7 @@ static enum pawl_error offer(struct partition *partition, const struct client_se
     TRY(types_name(attach, arena, types));
     TRY(dispatch_session_put_for(partition->dispatch, session->id, types, attach->types.count,
                                  credit, session->share.holder, POOL_TYPES));
+    dispatch_session_take_large(partition->dispatch, session->id, attach->takes_large_values);
     dispatch_session_fall_back(partition->dispatch, session->id, types,
                                attach->fallback_count < attach->types.count ? attach->fallback_count
                                                                             : attach->types.count);
@@ -214,6 +215,7 @@ static enum pawl_error worker_read(const struct partition *partition,
         .since_us = timekeeper_now_us(partition) - (now_us - session->worker.since_us),
         .is_away = !session->is_attached || silence_is_long(partition, session),
         .is_leaving = session->worker.is_leaving,
+        .takes_large_values = card.takes_large_values,
         .is_drained = session->worker.is_drained};
     return PAWL_OK;
 }

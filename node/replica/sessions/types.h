@@ -58,6 +58,7 @@ struct origin {
     bool may_defer;          /* a worker's report: its answer may wait for the next assignment */
     uint8_t redacted_kind;   /* enum request_kind, if the caller may see no payloads; otherwise 0 */
     bool uses_stored_input;  /* as in redact_response */
+    const struct id128 *run; /* as in struct msg_response; only while the response is encoded */
 };
 
 struct credentials {

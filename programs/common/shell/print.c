@@ -114,6 +114,7 @@ enum exit_code exit_code_of(enum pawl_error error)
     case PAWL_E_NOT_LEADER:
     case PAWL_E_NO_LEADER:
     case PAWL_E_BUSY:
+    case PAWL_E_CHUNKS_MISSING:
     case PAWL_E_UNKNOWN_OUTCOME:
     case PAWL_E_DISK_FULL:
     case PAWL_E_NOT_READY:

@@ -310,6 +310,8 @@ static union body body_of(enum request_kind kind, struct id128 run)
     case REQUEST_EVALUATE:
     case REQUEST_BATCHES:
     case REQUEST_WHOAMI:
+    case REQUEST_CHUNK_GET:
+    case REQUEST_STEP_CHUNK_GET:
         REQUESTS_DECIDED(REQUEST_CASE)
         REQUESTS_OF_NODE(REQUEST_CASE)
         REQUESTS_OF_CLUSTER(REQUEST_CASE)

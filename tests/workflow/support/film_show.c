@@ -135,6 +135,10 @@ static const char *const table_names[TABLE_COUNT] = {
     [TABLE_BATCH_OPEN] = "open-batch",
     [TABLE_FAIL_FAST] = "fail-fast",
     [TABLE_QUOTA] = "quota",
+    [TABLE_MEMBER] = "member",
+    [TABLE_CHUNK] = "chunk",
+    [TABLE_HOLDER] = "holder",
+    [TABLE_SET_ASIDE] = "set-aside",
 };
 
 static void show_rows(struct film *film, const struct decision *decision)

@@ -57,6 +57,8 @@ static enum pawl_error table_add(struct sweep *sweep, enum row_table table, stru
             TRY(row_add(sweep, table, rows[i].key));
             if (table == TABLE_TAKEN)
                 TRY(decision_add(sweep, run, rows[i]));
+            if (table == TABLE_HOLDER) /* the row of its member changes too, and may get a timer */
+                sweep->total_count += 2;
         }
         if (count > 0)
             begin = arena_next(sweep->arena, rows[count - 1].key);
@@ -140,6 +142,8 @@ static enum pawl_error run_add(struct sweep *sweep, uint64_t due_us, struct id12
         TRY(attributes_add(sweep, id, row.namespace_name));
     if (row.changed_attributes.size > 0)
         TRY(search_rows_add(sweep, id, row.namespace_name, row.changed_attributes));
+    if (row.member_bytes > 0)
+        TRY(table_add(sweep, TABLE_HOLDER, id));
     TRY(rows_add(sweep, run));
     run->is_whole = !is_full(sweep);
     run->rows = (struct list){sweep->rows, sweep->row_count};

@@ -15,6 +15,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/fault_summary.h"
 #include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/members.h"
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/eval/checkpoint.h"
@@ -605,6 +606,8 @@ enum pawl_error wf_report(struct decide *decide)
     TRY(report_check(decide));
     TRY(wf_run_load_header(decide, report->run, &run));
     TRY(wf_permit(decide, run.row.namespace_name));
+    TRY(wf_members_permit(decide, run.row.namespace_name, run.id, report->output));
+    TRY(wf_members_permit(decide, run.row.namespace_name, run.id, report->turn));
     TRY(wf_page_in_step(decide, &run, report->step));
     enum pawl_error error = wf_step_get(decide, &run, report->step, &step);
     if (error == PAWL_E_NOT_FOUND)

@@ -17,6 +17,7 @@
 #include "workflow/run/attempts/report.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/members.h"
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/request.h"
@@ -259,6 +260,7 @@ static enum pawl_error step_finish(struct decide *decide, struct run *run, struc
                                               .fault = finish->fault}};
     struct step_row step = token->row.awaited;
     TRY(key_admit(decide, run, &step));
+    TRY(wf_members_permit(decide, run->row.namespace_name, run->id, finish->output));
     if (finish->outcome == REPORT_COMPLETED)
         TRY(wf_quota_payload(decide, run->row.namespace_name, "the result", finish->output));
     if (finish->outcome == REPORT_COMPLETED || is_callback(decide))

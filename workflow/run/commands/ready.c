@@ -24,23 +24,31 @@ static enum pawl_error ready_open(struct decide *decide, struct bytes ready, str
     return *token_out != NULL ? PAWL_OK : PAWL_E_CORRUPT;
 }
 
-/* Hand out one ready step. leaving NULL: its type has no limits. is_out_out false: nobody takes it.
- */
+/* Hand out one ready step, or set it aside. leaving NULL: its type has no limits. has_left_out
+ * false: nobody takes it. */
 static enum pawl_error ready_take(struct decide *decide, struct bytes ready,
-                                  struct leaving *leaving, bool *is_out_out)
+                                  struct leaving *leaving, bool *has_left_out)
 {
     struct id128 session;
     struct token *token;
     struct run run;
-    *is_out_out = false;
+    *has_left_out = false;
     TRY(ready_open(decide, ready, &run, &token));
     TRY(wf_version_enter(decide, &run));
     WF_PLANTED("dispatch", run.row.workflow_id);
     struct step_row step = token->row.awaited;
-    if (!dispatch_pick(decide->context->dispatch, decide->command->type, &decide->decision->draft,
-                       &session))
-        return PAWL_OK;
-    *is_out_out = true;
+    const struct dispatch *dispatch = decide->context->dispatch;
+    const struct bytes type = decide->command->type;
+    const bool is_picky = step.has_large_value && !dispatch_all_take_large(dispatch, type);
+    if (!(is_picky ? dispatch_pick_large : dispatch_pick)(dispatch, type, &decide->decision->draft,
+                                                          &session)) {
+        if (!is_picky)
+            return PAWL_OK;
+        *has_left_out = true;
+        TRY(wf_step_set_aside(decide, &run, token));
+        return wf_run_finish(decide, &run);
+    }
+    *has_left_out = true;
     if (!WF_MUTANT(STEP_HANDED_OUT_TWICE))
         TRY(wf_ready_delete(decide, &step, arena_copy(decide->arena, ready)));
     if (leaving != NULL)
@@ -123,13 +131,13 @@ static enum pawl_error ready_touch(struct decide *decide, const struct row *rows
 }
 
 /* How many steps the sessions of a type would take now. */
-static size_t free_count(struct decide *decide, struct bytes type)
+static size_t free_count(struct decide *decide, struct bytes type, typeof(dispatch_pick) *pick)
 {
     struct dispatch_draft trial = {.arena = decide->arena};
     struct id128 session;
     const size_t count_max = decide->command->is_for_one_run ? 1 : HANDOUTS_MAX;
     size_t count = 0;
-    while (count < count_max && dispatch_pick(decide->context->dispatch, type, &trial, &session))
+    while (count < count_max && pick(decide->context->dispatch, type, &trial, &session))
         count++;
     return count;
 }
@@ -144,9 +152,9 @@ static enum pawl_error free_take(struct decide *decide, size_t room)
     size_t count = front.count;
     TRY(ready_touch(decide, front.steps, &count));
     for (size_t i = 0; i < count; i++) {
-        bool is_out;
-        TRY(ready_take(decide, front.steps[i].key, NULL, &is_out));
-        if (!is_out)
+        bool has_left;
+        TRY(ready_take(decide, front.steps[i].key, NULL, &has_left));
+        if (!has_left)
             return PAWL_OK;
     }
     decide->decision->has_more = front.count == room || count < front.count;
@@ -211,6 +219,63 @@ static enum pawl_error astray_move(struct decide *decide, struct queues *queues,
     return PAWL_OK;
 }
 
+/* ---- steps with large values (dispatch.h, 8) ---- */
+
+/* Returns as many steps to their queues as could be dispatched now. */
+static enum pawl_error set_aside_review(struct decide *decide, bool *has_any_out)
+{
+    const struct view *view = decide->changes.view;
+    const struct bytes begin = key_ready_prefix(decide->arena, decide->command->type);
+    const struct bytes end = key_end(decide->arena, begin);
+    struct dispatch_draft trial = {.arena = decide->arena};
+    struct row first;
+    size_t count = 0;
+    *has_any_out = false;
+    if (begin.data == NULL || end.data == NULL)
+        return PAWL_E_NO_MEMORY;
+
+    decide->decision->has_set_aside = true; /* until a session has credit for them */
+    if (!dispatch_pick_large(decide->context->dispatch, decide->command->type, &trial,
+                             &(struct id128){}))
+        return PAWL_OK;
+    TRY(view->scan(view->self, TABLE_SET_ASIDE, begin, end, 1, &first, &count));
+    decide->decision->has_set_aside = *has_any_out = count > 0;
+    if (count == 0)
+        return PAWL_OK;
+
+    const size_t room = free_count(decide, decide->command->type, dispatch_pick_large);
+    struct row *rows = arena_array(decide->arena, room, sizeof *rows);
+    if (rows == NULL)
+        return PAWL_E_NO_MEMORY;
+    TRY(view->scan(view->self, TABLE_SET_ASIDE, begin, end, room, rows, &count));
+    TRY(ready_touch(decide, rows, &count));
+    for (size_t i = 0; i < count && !wf_is_spent(decide); i++) {
+        struct token *token;
+        struct run run;
+        TRY(ready_open(decide, rows[i].key, &run, &token));
+        TRY(wf_step_bring_back(decide, &run, token));
+        TRY(wf_run_finish(decide, &run));
+    }
+    return PAWL_OK;
+}
+
+/* A gate counts its picks before their sessions are known. If only some sessions take large values,
+ * such a step is therefore picked alone. `count` becomes 0 if no session takes the first pick. */
+static enum pawl_error large_pick_isolate(struct decide *decide, const struct pick *picks,
+                                          size_t *count)
+{
+    if (dispatch_all_take_large(decide->context->dispatch, decide->command->type))
+        return PAWL_OK;
+
+    for (size_t i = 0; i < *count; i++) {
+        const struct step_row *step;
+        TRY(step_touch(decide, picks[i].step, &(struct weight){}, &step));
+        if (step->has_large_value)
+            *count = i > 0 ? i : free_count(decide, decide->command->type, dispatch_pick_large) > 0;
+    }
+    return PAWL_OK;
+}
+
 /* ---- steps behind gates ---- */
 
 /* As many of them as the gates let leave. */
@@ -241,13 +306,16 @@ static enum pawl_error limited_take(struct decide *decide, struct queues *queues
         queues->whole = turns.whole;
         return astray_move(decide, queues, astray);
     }
+    TRY(large_pick_isolate(decide, picks, &count));
+    if (count == 0 && picked > 0) /* it is set aside */
+        return ready_take(decide, picks[0].step, NULL, &(bool){false});
     if (count < picked)
         count = wf_turns_pick(&turns, now_us, count, picks);
     for (size_t i = 0; i < count; i++) {
-        bool is_out;
+        bool has_left;
         struct leaving leaving = {queues, picks[i].queued};
-        TRY(ready_take(decide, picks[i].step, &leaving, &is_out));
-        if (!is_out) /* there was credit for all of them */
+        TRY(ready_take(decide, picks[i].step, &leaving, &has_left));
+        if (!has_left) /* there was credit for all of them */
             return PAWL_E_INTERNAL;
     }
     return wf_turns_end(decide, &turns);
@@ -255,12 +323,17 @@ static enum pawl_error limited_take(struct decide *decide, struct queues *queues
 
 enum pawl_error wf_ready(struct decide *decide)
 {
-    const size_t room = free_count(decide, decide->command->type);
+    const size_t room = free_count(decide, decide->command->type, dispatch_pick);
     struct queues queues;
     bool is_limited;
     decide->decision->has_more = true; /* until fewer than there is room for were ready */
     TRY(wf_queues_get(decide, decide->command->type, &queues, &is_limited));
     if (room == 0)
         return PAWL_OK;
+
+    bool has_brought_back;
+    TRY(set_aside_review(decide, &has_brought_back));
+    if (has_brought_back)
+        return PAWL_OK; /* a scan would not see them yet */
     return is_limited ? limited_take(decide, &queues, room) : free_take(decide, room);
 }

@@ -8,6 +8,7 @@
 #include "workflow/run/commands/shed.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/commands.h"
+#include "workflow/run/decision/members.h"
 #include "workflow/run/decision/request.h"
 #include "workflow/run/events/expiry_batches.h"
 #include "workflow/run/events/topics.h"
@@ -129,6 +130,8 @@ static enum pawl_error runless_fire(struct decide *decide, const struct timer_ro
         return wf_event_expire(decide, row);
     case TIMER_TELLING:
         return wf_event_tell(decide, row);
+    case TIMER_MEMBER:
+        return wf_member_expire(decide, row);
     case TIMER_SHED:
         return wf_shed(decide, row);
     case TIMER_WAIT:
@@ -175,6 +178,7 @@ enum pawl_error wf_timer(struct decide *decide)
     if (row.kind == TIMER_ERRAND) {
         wf_blame(decide, row.errand.parent.run); /* until an open child is loaded */
         TRY(wf_errand(decide, &row.errand));
+        TRY(wf_members_unpin(decide, errand_payload(&row.errand)));
         TRY(wf_places_release(decide, row.errand.kept_run));
     }
     if (row.kind == TIMER_SCHEDULE)

@@ -20,6 +20,7 @@
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/members.h"
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/request.h"
@@ -533,6 +534,7 @@ enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
         TRY(wf_quarantine_with_version(decide, run));
     if (run->row.is_quarantined)
         return wf_quarantine_control(decide, run, &event);
+    TRY(wf_members_permit_repair(decide, run->row.namespace_name, run->id, control));
     if (control->act == CONTROL_SETTLE && !run_status_is_open(run->row.status) &&
         run->failed.count == 0)
         return wf_settle_finished(decide, run, &event);

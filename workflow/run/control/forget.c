@@ -9,6 +9,7 @@
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/members.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/request.h"
 #include "workflow/run/eval/attributes.h"
@@ -81,13 +82,29 @@ enum pawl_error wf_run_forget(struct decide *decide, struct id128 run, struct ru
     return wf_search_concerns(decide, run, row);
 }
 
+/* All are looked at, so that the rows of their members are loaded at once. */
+static enum pawl_error listed_delete(struct decide *decide, const struct list *list)
+{
+    const struct expired_row *rows = list->elements;
+    enum pawl_error result = PAWL_OK;
+    for (size_t i = 0; i < list->count; i++) {
+        const enum pawl_error error =
+            rows[i].table == TABLE_HOLDER
+                ? wf_holder_delete(decide, rows[i].key)
+                : changes_delete(&decide->changes, (enum row_table)rows[i].table, rows[i].key);
+        if (error == PAWL_E_NOT_LOADED)
+            result = error;
+        else
+            TRY(error);
+    }
+    return result;
+}
+
 /* All of it goes, or a piece. */
 static enum pawl_error rows_delete(struct decide *decide, const struct expired_run *expired,
                                    struct run_row *row)
 {
-    const struct expired_row *rows = expired->rows.elements;
-    for (size_t i = 0; i < expired->rows.count; i++)
-        TRY(changes_delete(&decide->changes, (enum row_table)rows[i].table, rows[i].key));
+    TRY(listed_delete(decide, &expired->rows));
     if (expired->is_whole) {
         TRY(wf_quota_count(decide, expired->run, row, 0, false));
         return changes_delete(&decide->changes, TABLE_INSTANCE,

@@ -20,6 +20,7 @@
 #include "workflow/run/control/replay.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/members.h"
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/request.h"
@@ -402,6 +403,7 @@ enum pawl_error wf_fork(struct decide *decide)
         return wf_reject(decide, error, REASON(RUN_NOT_FOUND), "the run was deleted meanwhile");
     TRY(error);
     TRY(wf_quota_given(decide, old.namespace_name));
+    TRY(wf_members_permit_repair(decide, old.namespace_name, past.run, control_of(decide)));
     TRY(renamed_check(decide, past.run, &old));
     TRY(run_fork(decide, &past, &old, &run, &forked));
     if (old.takes_answers && old.status == RUN_PAUSED)

@@ -120,6 +120,15 @@ static enum pawl_error data_get(struct decide *decide, struct run *run, const st
                : PAWL_OK;
 }
 
+/* Without its large value, any worker can take the step again. */
+static enum pawl_error arguments_put(struct decide *decide, struct run *run, struct token *token,
+                                     struct bytes value, struct step_row *step)
+{
+    TRY(wf_step_give(decide, run, value, step));
+    return step->is_set_aside && !step->has_large_value ? wf_step_bring_back(decide, run, token)
+                                                        : PAWL_OK;
+}
+
 static enum pawl_error data_put(struct decide *decide, struct run *run, struct data *data,
                                 struct bytes value)
 {
@@ -131,11 +140,11 @@ static enum pawl_error data_put(struct decide *decide, struct run *run, struct d
     if (changed != NULL) /* no expression has computed these arguments */
         step_forget_argument_check(changed);
     if (data->step != NULL)
-        return wf_step_give(decide, run, value, data->step);
+        return arguments_put(decide, run, data->token, value, data->step);
     undo_arguments_set(&data->undo, value);
     data->undo.error = bytes_of(NULL, 0);
     if (data->undone != NULL)
-        TRY(wf_step_give(decide, run, value, data->undone));
+        TRY(arguments_put(decide, run, data->token, value, data->undone));
     return wf_undo_put(decide, run, data->undo_number, &data->undo);
 }
 

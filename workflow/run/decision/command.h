@@ -69,6 +69,7 @@ enum command_kind {
     CMD_FINISH,       /* completes or fails a step by its idempotency key */
     CMD_TASK,         /* claims, releases or completes a human task */
     CMD_SERVE_RECORD, /* returns or replaces the record of pawl serve */
+    CMD_CHUNK_PUT,    /* stores a chunk of a large member */
 };
 
 struct run_starter {
@@ -141,6 +142,7 @@ struct command {
         struct undeploy undeploy;
         struct msg_receipt receipt;
         struct msg_serve_record serve_record;
+        struct msg_chunk_put chunk_put;
     };
 };
 
@@ -169,6 +171,7 @@ struct command_context {
     uint64_t level_since_us;
     bool keeps_headers_whole; /* no function is paged out; tests compare a paged run with that */
     bool ignores_limits;      /* on runs: a scenario tests one run by itself */
+    bool lacks_upload_space;  /* CMD_CHUNK_PUT: a disk is too full for large values */
     /* CMD_LEASE_LOST tells when a worker lets go of a revoked step. Otherwise it does at once. */
     bool tracks_revoked_steps;
     /* For rates (gate/gate.h). The first is 0 if each decision takes effect immediately. */
@@ -239,6 +242,7 @@ struct decision {
     bool has_more;
     uint64_t more_us;
     bool is_plain;           /* the type is (dispatch.h) */
+    bool has_set_aside;      /* CMD_DISPATCH: steps of the type may be in TABLE_SET_ASIDE */
     bool has_quarantined;    /* context.defect: its run was quarantined by this decision */
     bool is_defect_obsolete; /* context.defect: nothing was decided; decide without it */
     bool has_reached_quarantine; /* context.quarantined: nothing was decided */

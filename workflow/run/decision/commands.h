@@ -13,6 +13,7 @@ MUST_USE enum pawl_error wf_task_act(struct decide *decide);
 MUST_USE enum pawl_error wf_deploy(struct decide *decide);
 MUST_USE enum pawl_error wf_undeploy(struct decide *decide);
 MUST_USE enum pawl_error wf_receipt(struct decide *decide);
+MUST_USE enum pawl_error wf_chunk_put(struct decide *decide);
 MUST_USE enum pawl_error wf_serve_record(struct decide *decide);
 MUST_USE enum pawl_error wf_login_record(struct decide *decide);
 MUST_USE enum pawl_error wf_timer(struct decide *decide);

@@ -12,6 +12,7 @@
 #include "proto/base/array.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/loop.h"
+#include "workflow/run/decision/members.h"
 #include "workflow/run/decision/original_task.h"
 #include "workflow/run/decision/used_zones.h"
 
@@ -132,6 +133,9 @@ enum pawl_error wf_journal(struct decide *decide, struct run *run,
         scheduled->session = event->session;
         return PAWL_OK;
     }
+    if (event->value.size >= HANDLE_BYTES &&
+        !(WF_MUTANT(CHILD_UNHELD) && run->row.parent.depth > 0))
+        TRY(wf_members_hold(decide, run, event->value));
     if (!ARENA_RESERVE(decide->arena, &run->events, &run->event_capacity, run->event_count + 1))
         return PAWL_E_NO_MEMORY;
     run->events[run->event_count++] = *event;

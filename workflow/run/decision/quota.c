@@ -2,6 +2,7 @@
 
 #include "proto/reasons/reasons.h"
 #include "workflow/gate/gate.h"
+#include "workflow/rows/values/member_row.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/time/time.h"
 
@@ -155,7 +156,8 @@ enum pawl_error wf_quota_start(struct decide *decide, struct bytes namespace_nam
     if (error != PAWL_OK)
         return unless_none(error);
     if (!is_child && !command->is_scheduled)
-        TRY(payload_check(decide, namespace_name, &row, "the input", command->start.input.size));
+        TRY(payload_check(decide, namespace_name, &row, "the input",
+                          value_whole_size(command->start.input)));
     TRY(stored_check(decide, namespace_name, &row));
     TRY(open_check(decide, namespace_name, &row));
     return is_child || row.rule.starts == 0 ? PAWL_OK : rate_take(decide, namespace_name, &row);
@@ -173,8 +175,31 @@ enum pawl_error wf_quota_payload(struct decide *decide, struct bytes namespace_n
 {
     struct quota_row row;
     const enum pawl_error error = wf_quota_get(decide, namespace_name, &row);
-    return error == PAWL_OK ? payload_check(decide, namespace_name, &row, what, value.size)
-                            : unless_none(error);
+    return error == PAWL_OK
+               ? payload_check(decide, namespace_name, &row, what, value_whole_size(value))
+               : unless_none(error);
+}
+
+enum pawl_error wf_quota_upload(struct decide *decide, struct bytes namespace_name, size_t bytes)
+{
+    struct quota_row row;
+    const enum pawl_error error = wf_quota_get(decide, namespace_name, &row);
+    if (error != PAWL_OK)
+        return unless_none(error);
+    TRY(payload_check(decide, namespace_name, &row, "a large member", bytes));
+
+    struct unclaimed_row unclaimed;
+    const uint64_t most = row.rule.stored_bytes;
+    TRY(unclaimed_find(&decide->changes, namespace_name, &unclaimed));
+    if (most == 0 || (uint64_t)row.used.stored_bytes + unclaimed.bytes < most)
+        return PAWL_OK;
+
+    TRY(wf_quota_answer(decide, "stored", most, 0));
+    return wf_reject(decide, PAWL_E_QUOTA,
+                     REASON_WITH(decide->arena, STORAGE_QUOTA, named_number("limit", most)),
+                     "namespace '%.*s' has used up its quota of stored bytes, %llu, and takes no "
+                     "large value; nothing was changed; delete workflows, or raise the quota",
+                     (int)namespace_name.size, (const char *)namespace_name.data, (ull)most);
 }
 
 enum pawl_error wf_quota_given(struct decide *decide, struct bytes namespace_name)

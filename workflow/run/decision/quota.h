@@ -29,7 +29,10 @@ MUST_USE enum pawl_error wf_quota_reopen(struct decide *decide, struct bytes nam
 /* A value from outside may come in. what: as "the event". PAWL_E_QUOTA_PAYLOAD. */
 MUST_USE enum pawl_error wf_quota_payload(struct decide *decide, struct bytes namespace_name,
                                           const char *what, struct bytes value);
-/* The same of all that a person gives to a run with decide->command. */
+/* The upload of a large member may start. PAWL_E_QUOTA, PAWL_E_QUOTA_PAYLOAD. */
+MUST_USE enum pawl_error wf_quota_upload(struct decide *decide, struct bytes namespace_name,
+                                         size_t bytes);
+/* Like wf_quota_payload, of all that a person gives to a run with decide->command. */
 MUST_USE enum pawl_error wf_quota_given(struct decide *decide, struct bytes namespace_name);
 
 /* Of a start that was refused with PAWL_E_QUOTA, and that no client waits for: it is given up. */

@@ -27,6 +27,7 @@
 #include "workflow/run/cancels/stopping.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/loop.h"
+#include "workflow/run/decision/members.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/family.h"
 #include "workflow/run/paging/page_in.h"
@@ -46,6 +47,9 @@ static enum pawl_error errand_send_at(struct decide *decide, struct run *run, ui
                                       struct id128 owner, const struct errand *errand)
 {
     struct timer_row row = {.kind = TIMER_ERRAND, .errand = *errand};
+
+    /* The run may be deleted before the errand arrives. */
+    TRY(wf_members_pin(decide, run->row.namespace_name, errand_payload(errand)));
 
     /* The run may end before the steps of its child are even revoked. */
     if (errand->kind == ERRAND_TERMINATE && wf_places_are_kept(decide)) {

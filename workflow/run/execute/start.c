@@ -13,6 +13,7 @@
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/members.h"
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/request.h"
@@ -408,7 +409,12 @@ static enum pawl_error run_make(struct decide *decide, const struct target *targ
     TRY(wf_run_define(decide, run));
     TRY(wf_starter_record(decide, run));
     start_index_record(decide, run);
-    return target->is_successor ? PAWL_OK : wf_quota_start(decide, target->namespace_name);
+    if (target->is_successor)
+        return PAWL_OK;
+
+    TRY(wf_quota_start(decide, target->namespace_name));
+    return wf_members_permit(decide, target->namespace_name, (struct id128){},
+                             start_of(decide)->input);
 }
 
 /* A run that has the ID from its request is still found through that request. */

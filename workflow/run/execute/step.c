@@ -1,6 +1,6 @@
 /* Steps: the calls that workers run, or other runs (child.c).
  *
- * 1. A step is ready (it has a row in TABLE_READY), out (a row in TABLE_HANDOUT, under its fence
+ * 1. A step is ready (it has a row in TABLE_READY or TABLE_SET_ASIDE), out (a row in TABLE_HANDOUT, under its fence
  * and session), or over. It gets a row of its own when it is over: until then it is in the header
  * of its run, which is read and written with it anyway.
  * 2. A hand-out is recorded in the decision that makes it and leaves when that is committed.
@@ -9,7 +9,10 @@
  */
 #include "workflow/run/execute/step.h"
 
+#include <assert.h>
+
 #include "proto/base/array.h"
+#include "proto/value/handle.h"
 #include "workflow/definition/calls/reads.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/run/decision/decision.h"
@@ -106,10 +109,24 @@ enum pawl_error wf_step_put(struct decide *decide, struct run *run, struct token
     over.arguments = over.items = over.output_filter = over.argument_notes = bytes_of(NULL, 0);
     over.arguments_value = 0;
     over.has_row = false;
+    over.has_large_value = false;
     over.name = (struct task_name){.task = 0};
     return changes_put_row(&decide->changes, TABLE_STEP,
                            key_run_number(decide->arena, run->id, token->row.step),
                            &schema_step_row, &over, !step->has_row);
+}
+
+/* The worker of a function also reads its turns, which may have any member of the run. */
+static bool brings_large_value(const struct run *run, const struct step_row *step,
+                               struct bytes arguments)
+{
+    if (step->is_child || step->is_human)
+        return false;
+
+    const bool reads_turns = run->row.member_bytes > 0 && run->row.code.count > 0 &&
+                             run->definition != NULL &&
+                             bytes_equal(step->type, run->definition->tasks[CODE_TURN]->call_type);
+    return reads_turns || value_has_handle(arguments);
 }
 
 enum pawl_error wf_step_give(struct decide *decide, struct run *run, struct bytes arguments,
@@ -118,6 +135,7 @@ enum pawl_error wf_step_give(struct decide *decide, struct run *run, struct byte
     if (step->nature == NATURE_READ && !step_is_read(step->type, arguments))
         step->nature = NATURE_WRITE; /* an operator has changed the arguments */
 
+    step->has_large_value = brings_large_value(run, step, arguments);
     step->arguments = bytes_of(NULL, 0);
     step->arguments_value = wf_value_lasting(run, arguments);
     if (step->arguments_value != 0)
@@ -335,9 +353,48 @@ enum pawl_error wf_step_requeue(struct decide *decide, struct run *run, struct t
 enum pawl_error wf_ready_delete(struct decide *decide, const struct step_row *step,
                                 struct bytes key)
 {
+    if (step->is_set_aside)
+        return changes_delete(&decide->changes, TABLE_SET_ASIDE, key);
     if (step->fails_fast)
         TRY(changes_delete(&decide->changes, TABLE_FAIL_FAST, key));
     return changes_delete(&decide->changes, TABLE_READY, key);
+}
+
+/* The step keeps its time and its limit key, and so its place in the queue. */
+enum pawl_error wf_step_set_aside(struct decide *decide, struct run *run, struct token *token)
+{
+    struct step_row step = token->row.awaited;
+    struct bytes key;
+    assert(step_state_of(&step) == STEP_READY && step.has_large_value && !step.is_set_aside);
+    TRY(ready_key(decide, run, token->row.step, &step, &key));
+    TRY(wf_ready_delete(decide, &step, key));
+    TRY(changes_put_new(&decide->changes, TABLE_SET_ASIDE, key, bytes_of(NULL, 0)));
+
+    step.is_set_aside = true;
+    decide->decision->has_set_aside = true;
+    return wf_step_put(decide, run, token, &step);
+}
+
+enum pawl_error wf_step_bring_back(struct decide *decide, struct run *run, struct token *token)
+{
+    struct step_row step = token->row.awaited;
+    struct bytes key;
+    assert(step_state_of(&step) == STEP_READY && step.is_set_aside);
+    TRY(ready_key(decide, run, token->row.step, &step, &key));
+    TRY(wf_ready_delete(decide, &step, key));
+    step.is_set_aside = false;
+
+    uint8_t room[STEP_TYPE_NAME_BYTES_MAX];
+    const struct bytes type = step_type_name(run->row.namespace_name, step.type, room);
+    struct queues queues;
+    bool is_limited;
+    TRY(wf_queues_get(decide, type, &queues, &is_limited));
+    if (!is_limited && step.queued.size > 0) { /* the limits were removed meanwhile */
+        TRY(wf_limit_extend(decide, run, token, step.ready_us));
+        step.deadline_us = wf_limit_first_us(token);
+        step.queued = bytes_of(NULL, 0);
+    }
+    return ready_put(decide, run, token, type, is_limited ? &queues : NULL, &step);
 }
 
 /* Where priorities have a say, a new step goes past none that waits. */
@@ -428,7 +485,9 @@ enum pawl_error wf_step_offer(struct decide *decide, struct run *run, struct tok
     }
     step->ready_us = decide->context->now_us;
     const bool is_late = step->deadline_us != 0 && step->deadline_us <= step->ready_us;
-    const bool can_go = !is_late && decide->decision->handout_count < HANDOUTS_MAX;
+    const bool can_go =
+        !is_late && decide->decision->handout_count < HANDOUTS_MAX &&
+        (!step->has_large_value || dispatch_all_take_large(decide->context->dispatch, type));
     struct dispatch_draft *draft = &decide->decision->draft;
     if (step_is_turn(&run->row, step) && can_go &&
         dispatch_pick_brief(decide->context->dispatch, type, draft, &session))
@@ -469,7 +528,9 @@ enum pawl_error wf_step_withdraw(struct decide *decide, struct run *run, struct 
             TRY(wf_limit_extend(decide, run, token, step->ready_us));
         step->ready_us = 0;
         step->queued = bytes_of(NULL, 0);
-        return wf_ready_delete(decide, step, key);
+        TRY(wf_ready_delete(decide, step, key));
+        step->is_set_aside = false;
+        return PAWL_OK;
     }
     if (step_state_of(step) != STEP_OUT)
         return wf_human_close(decide, run, step);

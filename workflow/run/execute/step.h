@@ -43,6 +43,11 @@ MUST_USE enum pawl_error wf_step_admit(struct decide *decide, struct run *run, s
 /* The token's step is ready, and goes to the queue of the key that it has by the limits of now. */
 MUST_USE enum pawl_error wf_step_requeue(struct decide *decide, struct run *run,
                                          struct token *token, struct queues *queues);
+/* Move a ready step out of its queue, and into it again (dispatch.h, 8). */
+MUST_USE enum pawl_error wf_step_set_aside(struct decide *decide, struct run *run,
+                                           struct token *token);
+MUST_USE enum pawl_error wf_step_bring_back(struct decide *decide, struct run *run,
+                                            struct token *token);
 /* What says that the step waits goes. key: of its row in TABLE_READY, in the arena. */
 MUST_USE enum pawl_error wf_ready_delete(struct decide *decide, const struct step_row *step,
                                          struct bytes key);

@@ -1,5 +1,6 @@
 #include "workflow/run/repair/parked.h"
 
+#include "workflow/run/decision/members.h"
 #include "workflow/run/decision/timer_rows.h"
 
 enum { RESTORED_MAX = 256 }; /* by one decision */
@@ -41,7 +42,7 @@ static enum pawl_error timer_restore(struct decide *decide, const struct run *ru
     TRY(changes_delete(&decide->changes, TABLE_TIMER, key));
     if ((run->is_terminated || run->row.status == RUN_TERMINATED) &&
         is_work_for_child(run, &original))
-        return PAWL_OK;
+        return wf_members_unpin(decide, errand_payload(&original.errand));
     return changes_put_row(&decide->changes, TABLE_TIMER, arena_copy(decide->arena, parked.row),
                            &schema_timer_row, &original, false);
 }

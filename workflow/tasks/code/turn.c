@@ -14,6 +14,7 @@
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
+#include "workflow/run/decision/members.h"
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/eval/attributes.h"
@@ -520,6 +521,7 @@ static enum pawl_error turn_apply(struct decide *decide, struct run *run, struct
     counted_close(map);
     TRY(wf_scratch_take(decide, begin, &row));
     run->row.stored_bytes += row.size;
+    TRY(wf_members_hold(decide, run, row));
     TRY(changes_put_new(&decide->changes, TABLE_TAKEN,
                         key_code_turn(decide->arena, run->id, code->turn_count), row));
 
