@@ -8,6 +8,7 @@
 #include "programs/gateway/http/forward.h"
 #include "programs/gateway/mcp/input_schema.h"
 #include "programs/gateway/mcp/operations.h"
+#include "proto/base/limits.h"
 #include "proto/base/utf8.h"
 
 enum {
