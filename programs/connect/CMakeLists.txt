@@ -8,7 +8,7 @@ find_library(CSV_LIBRARY csv REQUIRED) # it has no file for pkg-config
 pawl_room(connect
   FOLDERS call route stream http openapi api mail model mcp table file store .
   ROOMS draft files formats transfer monitor rules resources exec shell client definition schema
-    results time expression proto
+    mentions results time expression proto
   LIBRARIES Threads::Threads PkgConfig::CURL PkgConfig::GNUTLS PkgConfig::SODIUM resolv
     PkgConfig::ZLIB PkgConfig::ZSTD PkgConfig::BROTLI ${CSV_LIBRARY})
 

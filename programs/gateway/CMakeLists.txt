@@ -35,6 +35,7 @@ pawl_room(gateway
   FOLDERS base openapi callers http routes workers authoring service files mcp .
   SOURCES ${embedded}
   ROOMS files monitor tls admin authoring exec shell client tasks definition schema time regex proto
+    mentions
   LIBRARIES m PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::SODIUM Threads::Threads)
 
 pawl_program(pawl_gateway_program NAME pawl-gateway ROOM gateway COMPONENT node)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"net/url"
 
 	"pawl.example/pawl/api"
 )
@@ -186,9 +187,16 @@ func awaitReply[Reply any](
 	}
 }
 
-// Delete deletes a finished workflow and its history.
+// Delete deletes a finished workflow and its history. It is rejected if a child would remain.
 func (w *Workflow) Delete(ctx context.Context, opts ...CallOption) error {
 	return w.client.do(ctx, w.call("delete", http.MethodDelete, ""), nil, opts)
+}
+
+// DeleteWithChildren also deletes the workflow's finished children, at any depth.
+func (w *Workflow) DeleteWithChildren(ctx context.Context, opts ...CallOption) error {
+	request := w.call("delete", http.MethodDelete, "")
+	request.query = url.Values{"children": {"true"}}
+	return w.client.do(ctx, request, nil, opts)
 }
 
 // Cancel runs the compensations, and then finishes the workflow.

@@ -509,7 +509,7 @@ def delete_unsettled_runs(api):
           metadata: {pawl: {defaults: standard}}}
         do: [lend: {run: {workflow: {namespace: shop, name: doubt, version: 1.0.0}}}]
         """)
-    for name in ('alone', 'in-a-batch'):
+    for name in ('alone', 'in-a-batch', 'only-this'):
         api.start('lender', name)
         silent = Worker(api, 'lend')
         silent.take()
@@ -519,6 +519,9 @@ def delete_unsettled_runs(api):
                               status=424)
         silent.leave()
 
+    assert api.deleteWorkflow(workflowId='alone', status=409)['reason'] == 'children-remain'
+    assert api.deleteWorkflow(workflowId='only-this', onlyThese=True)['remainingChildCount'] == 1
+    api.deleteWorkflow(workflowId=step['childWorkflowId'])
     assert api.deleteWorkflow(workflowId='alone', children=True)['unsettledChildCount'] == 1
     batch = api.startBatch({'operation': 'delete', 'children': True, 'onlyThese': True,
                             'query': '@workflowId = in-a-batch and @unsettled = true'})
@@ -832,7 +835,9 @@ def pass_a_file(api):
     request = api.submitRequest({'definition': 'wish', 'input': {'what': reference, 'why': 1}})
     assert {api.downloadFile(**file), api.downloadTaskFile(taskId=task['id'], **file),
             api.downloadRequestFile(id=request['id'], **file)} == {b'a receipt'}
-    api.deleteFile(**file)
+    assert 'mentions it' in api.deleteFile(**file, status=409)['detail']
+    assert api.downloadFile(**file) == b'a receipt'
+    api.deleteFile(**file, force=True)
 
 
 def call_the_rest_with_examples(api):

@@ -10,8 +10,8 @@
 #include "client/open.h"
 #include "programs/common/draft/file_draft.h"
 #include "programs/common/files/upkeep.h"
+#include "programs/common/mentions/mentions.h"
 #include "programs/common/shell/session.h"
-#include "programs/connect/store/mentions.h"
 #include "programs/connect/store/remote.h"
 #include "programs/connect/stream/media_type.h"
 #include "proto/text/json.h"
@@ -246,25 +246,6 @@ enum exit_code file_get_run(const struct arguments *arguments)
     return job_run(arguments, get);
 }
 
-/* A caller that cannot read every namespace vouches only for that of the files. */
-static enum pawl_error cluster_search(struct job *job, struct pawl *pawl, const char *space,
-                                      struct sweep *sweep)
-{
-    struct pawl_answer *answer = NULL;
-    struct bytes status = {NULL, 0};
-    enum pawl_error error = pawl_status(pawl, &answer, &job->diag);
-    if (error == PAWL_OK)
-        status.data = pawl_answer_msgpack(answer, &status.size);
-    const bool is_paused = value_map_is_true(status, BYTES_LITERAL("paused"));
-    pawl_answer_free(answer);
-    TRY(error);
-
-    error = mentions_read_now(pawl, "", is_paused, sweep, &job->diag);
-    if (error == PAWL_E_FORBIDDEN && space != NULL)
-        error = mentions_read_now(pawl, space, is_paused, sweep, &job->diag);
-    return error;
-}
-
 static enum pawl_error mentions_find(struct job *job, const struct file_reference *files,
                                      size_t count, struct sweep *sweep)
 {
@@ -285,7 +266,7 @@ static enum pawl_error mentions_find(struct job *job, const struct file_referenc
     if (error == PAWL_OK)
         error = handle_open_raw(&options, &pawl, &job->diag);
     if (error == PAWL_OK)
-        error = cluster_search(job, pawl, space, sweep);
+        error = mentions_read_now(pawl, space, sweep, &job->diag);
     pawl_close(pawl);
     if (error == PAWL_OK)
         return PAWL_OK;

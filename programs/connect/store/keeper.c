@@ -7,8 +7,8 @@
 
 #include "programs/common/files/upkeep.h"
 #include "programs/common/files/usage.h"
+#include "programs/common/mentions/mentions.h"
 #include "programs/common/monitor/skeleton.h"
-#include "programs/connect/store/mentions.h"
 #include "proto/base/array.h"
 #include "proto/value/value.h"
 #include "runtime/clock.h"

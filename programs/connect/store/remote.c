@@ -153,13 +153,15 @@ enum pawl_error remote_put(int fd, uint64_t size, struct file_reference *referen
 }
 
 static enum pawl_error file_request(const char *method, const struct file_reference *reference,
-                                    int target, struct pawl_diag *diag)
+                                    const char *query, int target, struct pawl_diag *diag)
 {
     struct remote remote = {.source = -1, .target = target};
+    char rest[URL_BYTES];
+    snprintf(rest, sizeof rest, "%s%s", reference->id, query);
     enum pawl_error error = remote_open(&remote, diag);
     if (error == PAWL_OK) {
         curl_easy_setopt(remote.curl, CURLOPT_CUSTOMREQUEST, method);
-        error = remote_send(&remote, reference->space, "/", reference->id, diag);
+        error = remote_send(&remote, reference->space, "/", rest, diag);
     }
     remote_close(&remote);
     return error;
@@ -167,10 +169,11 @@ static enum pawl_error file_request(const char *method, const struct file_refere
 
 enum pawl_error remote_get(const struct file_reference *reference, int fd, struct pawl_diag *diag)
 {
-    return file_request("GET", reference, fd, diag);
+    return file_request("GET", reference, "", fd, diag);
 }
 
 enum pawl_error remote_erase(const struct file_reference *reference, struct pawl_diag *diag)
 {
-    return file_request("DELETE", reference, -1, diag);
+    /* The command has searched for all of its files at once, or was itself forced. */
+    return file_request("DELETE", reference, "?force=true", -1, diag);
 }

@@ -54,9 +54,17 @@ paths:
     delete:
       operationId: deleteFile
       tags: [files]
-      summary: Delete a file, even if runs mention it
+      summary: Delete a file that nothing mentions
+      description: >-
+        It searches all runs, kept events, schedules and definitions first, which needs `read`.
       x-permission: control
-      parameters: [*namespace, *file]
+      parameters:
+        - *namespace
+        - *file
+        - name: force
+          in: query
+          description: Omit the search, and delete the file for all that mention it.
+          schema: {type: boolean}
       responses:
         '204': {description: The file is deleted.}
         default: *problem

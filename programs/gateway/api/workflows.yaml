@@ -149,6 +149,11 @@ paths:
           description: Also delete the finished child workflows in this namespace, at any depth.
           schema: {type: boolean}
         - $ref: '#/components/parameters/StartedRun'
+        - &onlyThese
+          name: onlyThese
+          in: query
+          description: Delete the run although child workflows remain.
+          schema: {type: boolean}
       responses:
         '200':
           description: The run was deleted.
@@ -255,6 +260,7 @@ paths:
         - *reason
         - *dryRun
         - *children
+        - *onlyThese
   /v1/namespaces/{namespace}/runs/{run}/result:
     parameters: *run
     get: {<<: *result, operationId: getRunResult}

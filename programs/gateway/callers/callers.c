@@ -69,9 +69,9 @@ static struct caller *caller_find(struct callers *callers, const uint8_t secret[
     return next_with(*slot_of(callers, digest_out), digest_out);
 }
 
-enum pawl_error callers_open(struct callers *callers, const uint8_t secret[KEY_BYTES],
-                             struct id128 login, const char *nodes, struct pawl **pawl_out,
-                             struct pawl_diag *diag)
+static enum pawl_error secret_open(const struct callers *callers, const uint8_t secret[KEY_BYTES],
+                                   struct id128 login, const char *nodes, struct pawl_loop *loop,
+                                   struct pawl **pawl_out, struct pawl_diag *diag)
 {
     char token[KEY_TEXT_BYTES];
     const struct pawl_options options = {.size = sizeof options,
@@ -81,7 +81,7 @@ enum pawl_error callers_open(struct callers *callers, const uint8_t secret[KEY_B
                                          .version = pawl_version(),
                                          .timeout_ms = callers->config->request_timeout_ms,
                                          .secret = token,
-                                         .loop = callers->pawl_loop};
+                                         .loop = loop};
     /* A node's local socket would make every caller an administrator. */
     if (options.nodes != NULL && strchr(options.nodes, '/') != NULL)
         return diag_fail(diag, PAWL_E_INVALID, "node addresses must be HOST:PORT, not a path");
@@ -91,6 +91,20 @@ enum pawl_error callers_open(struct callers *callers, const uint8_t secret[KEY_B
     if (error == PAWL_OK)
         handle_set_login(*pawl_out, login);
     return error;
+}
+
+enum pawl_error callers_open(struct callers *callers, const uint8_t secret[KEY_BYTES],
+                             struct id128 login, const char *nodes, struct pawl **pawl_out,
+                             struct pawl_diag *diag)
+{
+    return secret_open(callers, secret, login, nodes, callers->pawl_loop, pawl_out, diag);
+}
+
+enum pawl_error caller_open_blocking(const struct caller_use *use, struct pawl **pawl_out,
+                                     struct pawl_diag *diag)
+{
+    return secret_open(use->caller->callers, use->caller->secret, use->login, nullptr, nullptr,
+                       pawl_out, diag);
 }
 
 static void unverified_count(struct caller *caller, bool is_unverified)

@@ -83,6 +83,9 @@ void callers_renew(struct callers *callers, const uint8_t secret[KEY_BYTES], str
 
 /* Returns NULL if the use has no credential. */
 struct pawl *caller_handle(const struct caller_use *use);
+/* Opens a further handle with that credential, for the blocking calls of another thread. */
+MUST_USE enum pawl_error caller_open_blocking(const struct caller_use *use, struct pawl **pawl_out,
+                                              struct pawl_diag *diag);
 /* Returns NULL unless the cluster has accepted the credential. */
 const char *caller_name(const struct caller_use *use);
 const uint8_t *caller_secret(const struct caller_use *use);

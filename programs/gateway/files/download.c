@@ -4,11 +4,13 @@
 #include <stdio.h>
 
 #include "programs/common/files/upkeep.h"
+#include "programs/common/mentions/mentions.h"
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/files/file_job.h"
 #include "programs/gateway/http/connection.h"
 #include "programs/gateway/http/reply.h"
 #include "proto/text/url_escape.h"
+#include "runtime/clock.h"
 
 #include "programs/gateway/files/handlers.def"
 
@@ -34,8 +36,34 @@ static enum pawl_error first_chunk_read(struct file_job *job)
     return chunk_read(job);
 }
 
+static enum pawl_error disuse_check(struct file_job *job)
+{
+    struct pawl_diag why = {0};
+    struct sweep sweep;
+    sweep_init(&sweep, "", bytes_of(nullptr, 0), clock_wall_ms() / 1000);
+    sweep_add(&sweep, bytes_string(job->reference.id), 0);
+    const enum pawl_error error =
+        sweep.has_failed ? PAWL_E_NO_MEMORY
+                         : mentions_read_now(job->pawl, job->reference.space, &sweep, &why);
+    const bool is_mentioned = error == PAWL_OK && sweep_has_seen(&sweep, job->reference.id);
+    sweep_done(&sweep);
+
+    /* A definition that was deleted during the search must not look like a missing file. */
+    if (error != PAWL_OK)
+        return diag_fail(&job->diag, error == PAWL_E_NOT_FOUND ? PAWL_E_BUSY : error,
+                         "cannot tell whether a run needs the file: %s; nothing was deleted",
+                         why.text);
+    if (is_mentioned)
+        return diag_fail(&job->diag, PAWL_E_CONFLICT,
+                         "the file stays, because a run, an event, a schedule or a definition "
+                         "mentions it; force=true deletes it for all of them");
+    return PAWL_OK;
+}
+
 static enum pawl_error file_erase(struct file_job *job)
 {
+    if (job->pawl != nullptr)
+        TRY(disuse_check(job));
     return file_store_erase(job->store, &job->reference, &job->diag);
 }
 
@@ -104,26 +132,34 @@ static struct bytes path_of(struct request *request, char out[OBJECT_KEY_BYTES])
     return bytes_string(out);
 }
 
-static void job_begin(struct request *request, file_step step, request_handler on_finished)
+/* Returns NULL after failing the request. */
+static struct file_job *job_new(struct request *request)
 {
     char path[OBJECT_KEY_BYTES];
     struct file_job *job = file_job_new(request);
     if (job == NULL)
-        return;
+        return NULL;
     if (file_reference_parse(path_of(request, path), &job->reference, NULL) != PAWL_OK) {
         request_fail(request, PAWL_E_INVALID, "the ID of a file has 64 hexadecimal digits");
-        return;
+        return NULL;
     }
 
     file_reference_label(&job->reference, bytes_string(request_text(request, "name")),
                          bytes_of(NULL, 0));
-    file_job_run(job, step, on_finished);
+    return job;
+}
+
+static void download_begin(struct request *request)
+{
+    struct file_job *job = job_new(request);
+    if (job != nullptr)
+        file_job_run(job, first_chunk_read, response_begin);
 }
 
 static void reader_known(struct request *request, struct pawl_answer *whoami)
 {
     if (files_permit(request, whoami, (const enum verb[]){VERB_READ, VERB_SERVE, VERB_NONE}))
-        job_begin(request, first_chunk_read, response_begin);
+        download_begin(request);
 }
 
 void files_download(struct request *request)
@@ -139,7 +175,7 @@ static void view_known(struct request *request, struct pawl_answer *view)
         return;
 
     if (file_path_is_in(answer_value(view), path_of(request, path)))
-        job_begin(request, first_chunk_read, response_begin);
+        download_begin(request);
     else
         request_fail(request, PAWL_E_NOT_FOUND, "the %s shows no such file",
                      request_text(request, "taskId") != NULL ? "task" : "request");
@@ -166,8 +202,21 @@ static void erased(struct request *request)
 
 static void eraser_known(struct request *request, struct pawl_answer *whoami)
 {
-    if (files_permit(request, whoami, (const enum verb[]){VERB_CONTROL, VERB_NONE}))
-        job_begin(request, file_erase, erased);
+    const bool searches = !request_flag(request, "force");
+    if (!files_permit(request, whoami, (const enum verb[]){VERB_CONTROL, VERB_NONE}) ||
+        (searches && !files_permit(request, whoami, (const enum verb[]){VERB_READ, VERB_NONE})))
+        return;
+    struct file_job *job = job_new(request);
+    if (job == nullptr)
+        return;
+
+    const enum pawl_error error =
+        searches ? caller_open_blocking(&exchange_of(request)->use, &job->pawl, &job->diag)
+                 : PAWL_OK;
+    if (error == PAWL_OK)
+        file_job_run(job, file_erase, erased);
+    else
+        request_fail(request, error, "%s", job->diag.text);
 }
 
 void files_delete(struct request *request)

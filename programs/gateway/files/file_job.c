@@ -16,6 +16,7 @@ static _Atomic unsigned thread_count;
 
 static void job_free(struct file_job *job)
 {
+    pawl_close(job->pawl);
     file_reader_close(job->reader);
     file_writer_close(job->writer);
     buffer_done(&job->received);

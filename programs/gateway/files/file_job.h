@@ -34,6 +34,7 @@ struct file_job {
 
     struct file_reference reference;
     char owner[NAME_BYTES_MAX + 1];
+    struct pawl *pawl; /* of a deletion that must search the cluster first */
     struct file_store *store;
     struct file_reader *reader;
     struct file_writer *writer;

@@ -14,6 +14,7 @@ static const char *options_of(struct request *request)
     const struct counted options = counted_map(&packed);
     for (const struct repair_option *each = repair_options; each->name != NULL; each++)
         pack_optional_value(&packed, each->name, member_of(request->body, each->name));
+    pack_optional_flag(&packed, "onlyThese", request_flag(request, "onlyThese"));
     pack_optional_string(&packed, "startedRun",
                          bytes_string(request_text(request, "Pawl-Started-Run")));
     counted_close(options);

@@ -356,8 +356,10 @@ export class WorkflowHandle<Output = unknown> {
     return this.#post('fork', options);
   }
 
-  /** Deletes a finished workflow and its history. */
-  delete(options: { reason?: string; dryRun?: boolean } & WriteOptions = {}): Controlled {
+  /** Deletes a finished workflow and its history. It is rejected if a child would remain. */
+  delete(
+    options: { reason?: string; dryRun?: boolean; children?: boolean } & WriteOptions = {},
+  ): Controlled {
     const { signal, idempotencyKey, ...query } = options;
     return this.#caller.call(route('delete', 'DELETE'), this.#path, {
       signal,

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "programs/connect/store/sweep.h"
+#include "programs/common/mentions/sweep.h"
 #include "proto/text/json.h"
 
 enum { DAY = SWEEP_DAY_S, START = 1000 * DAY, FILE_COUNT = 3 };

@@ -101,7 +101,8 @@ static void timer(void *self, uint64_t detail)
         .namespace_name = space, .name = start.definition, .version = start.version};
     const struct msg_control deletion = {.namespace_name = space,
                                          .workflow_id = start.workflow_id,
-                                         .act = CONTROL_DELETE_WITH_CHILDREN};
+                                         .act = CONTROL_DELETE_WITH_CHILDREN,
+                                         .leaves_children = true};
     switch (move) {
     case MOVE_ROUND:
         round_begin(eraser);

@@ -1,9 +1,12 @@
 #include "workflow/run/control/children.h"
 
+#include "proto/messages/peer_messages.h"
+#include "proto/reasons/reasons.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/control/forget.h"
 #include "workflow/run/decision/audit.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/state/retention.h"
@@ -142,6 +145,17 @@ static enum pawl_error scan_take(struct decide *decide, const struct run *run,
     return is_current || (is_in_batch && !deletes) ? PAWL_OK : stale_fail(decide);
 }
 
+/* A child has neither the ID nor the attributes of its parent, so nothing else would lead to it.
+ * A caller that has `seen` the history keeps the link in its archive. A batch checks for itself. */
+static bool loses_children(const struct decide *decide, const struct descendants *found)
+{
+    const struct msg_control *control = &decide->command->control;
+    const bool is_in_batch = id128_is_none(decide->command->request);
+    const bool keeps_link = control->seen.size > 0;
+    return found->remaining_count > 0 && decide->context->level >= LEVEL_WHOLE_ERASURES &&
+           !is_in_batch && !keeps_link && !control->is_dry_run && !control->leaves_children;
+}
+
 enum pawl_error wf_run_delete(struct decide *decide, struct run *run)
 {
     if (!control_needs_descendants(&decide->command->control))
@@ -154,6 +168,10 @@ enum pawl_error wf_run_delete(struct decide *decide, struct run *run)
     TRY(remaining_refresh(decide, found));
     if (found->deleted.size > 0)
         TRY(finished_delete(decide, run, found));
+    if (loses_children(decide, found))
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(CHILDREN_REMAIN),
+                         "child workflows of the run would remain; nothing was deleted; delete "
+                         "them first, or the run together with its finished children");
     decide->descendants = descendants_exist(found) ? found : NULL;
     return PAWL_OK;
 }

@@ -928,10 +928,14 @@ class AsyncWorkflow[Output = Any]:
         answer = await self._control("fork", members, **options)
         return AsyncWorkflow(self._client, answer["workflowId"], answer["run"])
 
-    async def delete(self, *, idempotency_key: str | None = None) -> None:
-        """Delete a finished workflow and its history."""
+    async def delete(self, *, children: bool = False, idempotency_key: str | None = None) -> None:
+        """Delete a finished workflow and its history, and with `children` its finished children.
+
+        The deletion is rejected if a child would remain.
+        """
         await self._client._request(
-            "delete", "DELETE", self._path, headers=self._own_run, idempotency_key=idempotency_key
+            "delete", "DELETE", self._path, query={"children": "true"} if children else None,
+            headers=self._own_run, idempotency_key=idempotency_key,
         )
 
     async def _control(

@@ -922,10 +922,14 @@ class Workflow[Output = Any]:
         answer = self._control("fork", members, **options)
         return Workflow(self._client, answer["workflowId"], answer["run"])
 
-    def delete(self, *, idempotency_key: str | None = None) -> None:
-        """Delete a finished workflow and its history."""
+    def delete(self, *, children: bool = False, idempotency_key: str | None = None) -> None:
+        """Delete a finished workflow and its history, and with `children` its finished children.
+
+        The deletion is rejected if a child would remain.
+        """
         self._client._request(
-            "delete", "DELETE", self._path, headers=self._own_run, idempotency_key=idempotency_key
+            "delete", "DELETE", self._path, query={"children": "true"} if children else None,
+            headers=self._own_run, idempotency_key=idempotency_key,
         )
 
     def _control(

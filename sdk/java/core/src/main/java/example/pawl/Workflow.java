@@ -470,13 +470,22 @@ public final class Workflow<O extends @Nullable Object> {
     return caller.payload(request, receipt.get("reply"), replyType);
   }
 
-  /** Deletes a finished workflow and its history. */
+  /** Deletes a finished workflow and its history. It is rejected if a child would remain. */
   public void delete() {
     delete(new CallOptions());
   }
 
   public void delete(CallOptions options) {
     caller.call(options.applyTo(ownRequest("delete", "DELETE", "")));
+  }
+
+  /** Also deletes the workflow's finished children, at any depth. */
+  public void deleteWithChildren() {
+    deleteWithChildren(new CallOptions());
+  }
+
+  public void deleteWithChildren(CallOptions options) {
+    caller.call(options.applyTo(ownRequest("delete", "DELETE", "").query("children", true)));
   }
 
   private Request command(String name, ControlOptions options) {

@@ -1,9 +1,9 @@
 /* Shows sweeps everything that the runs, kept events, schedules and definitions hold. */
-#ifndef PAWL_CONNECT_STORE_MENTIONS_H
-#define PAWL_CONNECT_STORE_MENTIONS_H
+#ifndef PAWL_COMMON_MENTIONS_MENTIONS_H
+#define PAWL_COMMON_MENTIONS_MENTIONS_H
 
 #include "client/pawl.h"
-#include "programs/connect/store/sweep.h"
+#include "programs/common/mentions/sweep.h"
 #include "proto/base/error.h"
 
 /* Reads the history and the current data of every run, and then of those that changed meanwhile,
@@ -15,9 +15,9 @@
  * Fails every sweep after any error, and once `may_continue` returns false. */
 MUST_USE enum pawl_error mentions_read(struct pawl *pawl, struct sweep *sweeps, size_t sweep_count,
                                        bool (*may_continue)(void), struct pawl_diag *diag);
-/* The same for an operator's deletion, in `space`, or in all namespaces if that is "". A paused
- * cluster has no event feed, and no run in it changes by itself, so it is read once. */
-MUST_USE enum pawl_error mentions_read_now(struct pawl *pawl, const char *space, bool is_paused,
+/* The same for an operator's deletion. A caller that cannot read every namespace vouches only for
+ * `space`, which is NULL if the files are in several. */
+MUST_USE enum pawl_error mentions_read_now(struct pawl *pawl, const char *space,
                                            struct sweep *sweep, struct pawl_diag *diag);
 
 #endif

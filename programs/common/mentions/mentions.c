@@ -1,4 +1,4 @@
-#include "programs/connect/store/mentions.h"
+#include "programs/common/mentions/mentions.h"
 
 #include <stdio.h>
 
@@ -302,6 +302,7 @@ static bool always(void)
     return true;
 }
 
+/* A paused cluster has no event feed, and no run in it changes by itself, so it is read once. */
 static enum pawl_error paused_read(struct reading *reading)
 {
     TRY(schedules_read(reading));
@@ -310,7 +311,7 @@ static enum pawl_error paused_read(struct reading *reading)
     return definitions_read(reading);
 }
 
-enum pawl_error mentions_read_now(struct pawl *pawl, const char *space, bool is_paused,
+static enum pawl_error scope_read(struct pawl *pawl, const char *space, bool is_paused,
                                   struct sweep *sweep, struct pawl_diag *diag)
 {
     const struct pawl_scope scope = {.size = sizeof scope, .namespace_name = space};
@@ -319,5 +320,21 @@ enum pawl_error mentions_read_now(struct pawl *pawl, const char *space, bool is_
 
     const enum pawl_error error = is_paused ? paused_read(&reading) : passes_read(&reading);
     pawl_close(reading.pawl);
+    return error;
+}
+
+enum pawl_error mentions_read_now(struct pawl *pawl, const char *space, struct sweep *sweep,
+                                  struct pawl_diag *diag)
+{
+    struct pawl_answer *status = NULL;
+    enum pawl_error error = pawl_status(pawl, &status, diag);
+    const bool is_paused =
+        error == PAWL_OK && value_map_is_true(value_of(status), BYTES_LITERAL("paused"));
+    pawl_answer_free(status);
+    TRY(error);
+
+    error = scope_read(pawl, "", is_paused, sweep, diag);
+    if (error == PAWL_E_FORBIDDEN && space != NULL)
+        error = scope_read(pawl, space, is_paused, sweep, diag);
     return error;
 }

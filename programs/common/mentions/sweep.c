@@ -1,11 +1,11 @@
-#include "programs/connect/store/sweep.h"
+#include "programs/common/mentions/sweep.h"
 
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "programs/connect/call/values.h"
 #include "proto/base/array.h"
+#include "proto/value/value.h"
 
 /* A note is the line "CLUSTER SINCE FINISHED", and a line for each ID that was not seen. */
 enum { LINE_BYTES = FILE_ID_DIGITS + 1, HEAD_BYTES = 128 };
@@ -115,7 +115,7 @@ enum pawl_error sweeps_see_events(struct sweep *sweeps, size_t count, struct byt
                                   struct pawl_diag *diag)
 {
     struct bytes mentions;
-    if (!value_string(value_map_part(page, KEY("mentions")), &mentions)) {
+    if (!value_string(value_map_part(page, BYTES_LITERAL("mentions")), &mentions)) {
         for (size_t i = 0; i < count; i++)
             sweep_fail(&sweeps[i]);
         return diag_fail(diag, PAWL_E_VERSION,

@@ -10,8 +10,8 @@
  *    second cluster that uses the store keeps starting that time again.
  *
  * A sweep leaves a note in the store for the next one, on whichever machine that runs. */
-#ifndef PAWL_CONNECT_STORE_SWEEP_H
-#define PAWL_CONNECT_STORE_SWEEP_H
+#ifndef PAWL_COMMON_MENTIONS_SWEEP_H
+#define PAWL_COMMON_MENTIONS_SWEEP_H
 
 #include "proto/base/error.h"
 #include "proto/text/file_id.h"

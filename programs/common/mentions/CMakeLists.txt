@@ -1,0 +1,1 @@
+pawl_room(mentions ROOMS resources client proto)
