@@ -187,9 +187,9 @@ def case_the_runbook(test):
               f'were lost, the last {times[-1] - times[-len(lost) - 1]:.3f} s; service returned '
               f'after {time.monotonic() - lost_at:.1f} s')
     assert safe <= kept and lost == list(acknowledged)[len(acknowledged) - len(lost):]
+    runbook.run('A standby among separate nodes', 2)
     charge_at(test, far)
     test.pawl_ok('wf', 'result', 'open', at=far)
-    runbook.run('A standby among separate nodes', 2)
     cluster.nodes = distant
     cluster.wait_voters(3)
 

@@ -116,7 +116,7 @@ def _definitions_and_workflows(story):
     story('wf history one', 'workflow-completed')
     story('wf fork one --from charge', 'one continues from /do/')
     story('wf skip one', 'completed')
-    story('wf delete one')
+    story('wf delete one --only-these')
     story('wf cancel two', 'cancelled')
     story('wf terminate three', 'terminated')
 
