@@ -17,6 +17,7 @@ from functools import partial
 import bench_dbos
 import bench_restate
 import peers
+import typed_values
 from bench_sdk import JAVA_WARM_UP_SECONDS
 from figures import Figures, alternate, median, table, warm_until_steady
 from gateway_load import measure_load
@@ -55,7 +56,7 @@ RIVALS = {
     'go': ('typescript', 1),
     'java': ('typescript', 1),
 }
-PARTS = ('rate', 'latency', 'costs')
+PARTS = ('rate', 'latency', 'costs', 'typed')
 GROWTH_MAX = 12
 # The limit of a JVM is the heap in its command.
 MEMORY_MB_MAX = {'typescript': 200, 'python': 200, 'go': 150}
@@ -231,7 +232,7 @@ def describe(options: argparse.Namespace, figures: Figures) -> str:
             add_goal(name, text, f'under {limit}', size < limit)
         else:
             rows.append((name, text, ''))
-    return table(rows)
+    return table(rows + typed_values.rows(figures['typed_ms']))
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
@@ -254,7 +255,9 @@ def main(options: argparse.Namespace) -> None:
     if any(each in COMPILED for each in languages):
         run(ROOT / 'scripts' / 'build-sdks')
 
-    loaded, single, costed = (languages if options.only in (None, part) else [] for part in PARTS)
+    loaded, single, costed, typed = (languages if options.only in (None, part) else []
+                                     for part in PARTS)
+    has_types = options.runs and 'python' in typed
     growing = costed if options.length else []
     figures = {
         'loaded': race(options, loaded, options.concurrency),
@@ -264,5 +267,6 @@ def main(options: argparse.Namespace) -> None:
         'cpu_growth': {each: measure_growth(options, each, 'long') for each in growing},
         'failure_growth': {each: measure_growth(options, each, 'failing') for each in growing},
         'memory_mb': {each: measure_memory(options, each) for each in costed if options.sleepers},
+        'typed_ms': typed_values.measure(options.runs) if has_types else {},
     }
     print(json.dumps(figures) if options.json else describe(options, figures))

@@ -7,7 +7,7 @@ from warnings import showwarning
 
 from pawl._values import convert, to_json
 from pawl._values.classes import check_classes
-from pawl._values.comparison import changes, is_restored
+from pawl._values.comparison import changes, may_differ
 from pawl._values.encoding import NotPlain, plain_copy
 from pawl._values.losses import SECRET_REMEDY, masked_secrets
 
@@ -47,24 +47,29 @@ def delivered(value: Any, target: Any, subject: str, warnings: Warnings) -> Any:
 
     Raises ValueError if JSON cannot hold it, or if it would arrive as another class.
     """
-    if target is Any:
+    if target in (Any, object) or (target is type(value) and target in (dict, list)):
         try:
             return plain_copy(value)
         except NotPlain:
             pass
 
     data = to_json(value, target)
+    check_delivery(value, data, target, subject, warnings)
+    return data
+
+
+def check_delivery(value: Any, data: Any, target: Any, subject: str, warnings: Warnings) -> None:
+    """The checks of `delivered`, for a value whose JSON is `data`."""
     check_classes(value, data, target)
-    if is_restored(target):
-        return data
+    if not may_differ(value, target):
+        return
 
     try:
         arrived = convert(data if target is Any else to_json(data), target, "value")
         found = list(changes(value, arrived, "value", is_exact=True))
     except Exception:
-        return data  # The receiver reports a value that it cannot convert.
+        return  # The receiver reports a value that it cannot convert.
 
     if found:
         _warn_of_secret(value, data, subject, warnings)  # A subject gets only its first warning.
         warnings.add(subject, f"{found[0]}; declare a type that restores it, or send JSON data")
-    return data

@@ -12,6 +12,7 @@ from typing import Any, Protocol
 from pawl._declared.guards import source_line
 from pawl._errors import message_of
 from pawl._values import to_json
+from pawl._values.encoding import NotPlain, plain_copy
 
 Json = dict[str, Any]
 Duration = float | datetime.timedelta
@@ -80,8 +81,8 @@ performer: contextvars.ContextVar[Performer] = contextvars.ContextVar("pawl.perf
 class Operation[Result](Coroutine[Any, Any, Result]):
     """A step, a wait or a child workflow. It starts when it is awaited, or when its task starts."""
 
-    __slots__ = ("_coroutine", "_performer", "arguments", "declaration", "name", "read", "source",
-                 "target", "use", "value")
+    __slots__ = ("_coroutine", "_performer", "arguments", "declaration", "is_plain", "name", "read",
+                 "source", "target", "use", "value")
 
     def __init__(
         self, name: str, arguments: Any, read: Callable[[Any], Result], use: Json | None = None,
@@ -91,7 +92,10 @@ class Operation[Result](Coroutine[Any, Any, Result]):
         self._coroutine: Coroutine[Any, Any, Result] | None = None
         caller = sys._getframe(2)
         self.name = name
-        self.arguments = to_json(arguments, target)
+        try:
+            self.arguments, self.is_plain = plain_copy(arguments), True
+        except NotPlain:
+            self.arguments, self.is_plain = to_json(arguments, target), False
         self.value = arguments  # as the function passed them
         self.target = target  # the type that their receiver declares
         self.read = read

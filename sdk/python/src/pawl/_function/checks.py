@@ -36,6 +36,8 @@ def check_secrets(operation: Operation[Any]) -> None:
     """Raise ValueError if an operation would receive asterisks in place of a secret."""
     if isinstance(operation.declaration, Inline):  # A closure receives the value itself.
         return
+    if operation.is_plain:
+        return
     if path := next(masked_secrets(operation.value, operation.arguments, "value"), None):
         raise ValueError(f"{operation.name} has not run, because it would receive asterisks for "
                          f"the secret {path}; {SECRET_REMEDY}")

@@ -1,5 +1,6 @@
 """Steps whose handler is a closure of the function."""
 
+import contextlib
 import copy
 import functools
 import inspect
@@ -15,6 +16,7 @@ from pawl._handlers import Handler
 from pawl._step import Step
 from pawl._values import to_json
 from pawl._values.comparison import changes
+from pawl._values.encoding import NotPlain, plain_copy
 
 _NAME = re.compile(r"[^/~\x00-\x1f\x7f]+")
 _NAME_BYTES_MAX = 128
@@ -29,6 +31,13 @@ def annotated_result(closure: Callable[..., Any]) -> Any:
     if not is_annotated or isinstance(closure, type):
         return Any
     return hint(closure, signature(closure).return_annotation)
+
+
+def _copy(value: Any) -> Any:
+    try:
+        return plain_copy(value)
+    except NotPlain:
+        return copy.deepcopy(value)
 
 
 def _takes_step(closure: Callable[..., Any]) -> bool:
@@ -55,7 +64,7 @@ class Inline(Declaration):
         self.name = name
         self.has_input = input is not NO_INPUT
         # The function can change its value before an attempt, and so can an earlier attempt.
-        self._input = copy.deepcopy(input) if self.has_input else None
+        self._input = _copy(input) if self.has_input else None
         self.closure = closure
         self._use = (step("inline", **options)._use if options else {}) | {"kind": "inline"}
         self._result_type = annotated_result(closure) if returns is Any else hint(closure, returns)
@@ -63,7 +72,7 @@ class Inline(Declaration):
     def handler(self, wait: Callable[[Awaitable[Any]], Any], warnings: Warnings) -> Handler:
         """`wait` runs an awaitable. Only its result shows that a lambda is asynchronous."""
         def call(step: Step[Any]) -> Any:
-            step.input = copy.deepcopy(self._input)
+            step.input = _copy(self._input)
             result = self.closure(step) if _takes_step(self.closure) else self.closure()
             return wait(result) if inspect.isawaitable(result) else result
 
@@ -75,6 +84,8 @@ class Inline(Declaration):
         if self._result_type is types.NoneType:
             return None
         if self._result_type is Any:
+            with contextlib.suppress(NotPlain):
+                return plain_copy(result)
             for change in changes(result, to_json(result), "value"):
                 if change.sent is not tuple:
                     raise ValueError(f"cannot be delivered: {change}; pass its type as returns=")

@@ -13,7 +13,7 @@ from typing import Any, NoReturn
 
 from pawl._annotations import signature
 from pawl._declared.declarations import Declaration, DeclaredUpdate, check_supported
-from pawl._declared.delivery import Warnings, delivered
+from pawl._declared.delivery import Warnings, check_delivery, delivered
 from pawl._declared.guards import caller
 from pawl._declared.operations import (
     Json,
@@ -522,8 +522,7 @@ class Program:
                 check_losses(operation)
                 check_secrets(operation)
                 self.checks.check_declaration(operation)
-                if operation.target not in (Any, object):
-                    self._sent(operation.value, operation.target, f"the input of {operation.name}")
+                self._check_input(operation)
         except (ValueError, TypeError) as error:
             self.loop.defects.append(f"{operation.source}: {error}")
             raise
@@ -686,9 +685,18 @@ class Program:
         if target is Any:
             return value
         read = functools.partial(convert, target=target, path="value")
-        result = self.defaults.read(value, read, self._place)
+        result = self.defaults.read(value, target, read, self._place)
         self.renames += renames(None, value, Origin(result, target))
         return with_sorted_sets(result) if has_sets(target) else result
+
+    def _check_input(self, operation: Operation[Any]) -> None:
+        target, subject = operation.target, f"the input of {operation.name}"
+        if target in (Any, object) or (operation.is_plain and target is type(operation.value)):
+            return
+        try:
+            check_delivery(operation.value, operation.arguments, target, subject, self._warnings)
+        except ValueError as error:
+            raise ValueError(f"{subject} {error}") from None
 
     def _sent(self, value: Any, target: Any, subject: str) -> Any:
         try:

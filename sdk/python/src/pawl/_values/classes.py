@@ -57,12 +57,24 @@ def _tagged_choices(union: Any) -> dict[Any, Any]:
     return {}
 
 
+@functools.lru_cache(maxsize=4096)
+def _layout(target: Any) -> tuple[Any, Any, tuple[Any, ...]]:
+    inner = bare(target)
+    return inner, _origin(inner), typing.get_args(inner)
+
+
+def _has_only_leaves(items: Collection[Any], target: Any) -> bool:
+    """Whether all items have the declared class, which declares no further class."""
+    return (is_own_class(target) and not _fields_with_classes(target)
+            and set(map(type, items)) == {target})
+
+
 def _may_change(value: Any, target: Any) -> bool:
     if value is None or not _declares_class(target):
         return False
 
-    target, sent = bare(target), class_of(type(value))
-    kind, arguments = _origin(target), typing.get_args(target)
+    sent = class_of(type(value))
+    target, kind, arguments = _layout(target)
     if kind is types.UnionType:
         choice = _tagged_choices(target).get(sent)
         return choice is None or _may_change(value, choice)
@@ -76,7 +88,8 @@ def _may_change(value: Any, target: Any) -> bool:
         return any(_may_change(key, arguments[0]) or _may_change(item, arguments[1])
                    for key, item in value.items())
     if isinstance(value, Collection) and (len(arguments) == 1 or ... in arguments):
-        return any(_may_change(item, arguments[0]) for item in value)
+        return not _has_only_leaves(value, arguments[0]) and any(
+            _may_change(item, arguments[0]) for item in value)
     return True
 
 

@@ -2,21 +2,18 @@
 
 import collections
 import datetime
-import decimal
 import enum
-import functools
 import types
 import typing
-import uuid
 from collections.abc import Iterator, Mapping, Set
 from dataclasses import dataclass
 from typing import Any
 
-from pawl._values.records import aliased, fields, is_model, is_named_tuple, is_record, parts
+from pawl._values.encoding import is_plain
+from pawl._values.records import fields, hints, is_model, is_named_tuple, is_record, parts
+from pawl._values.traits import is_plain_record, is_restored, per_type
 
 SEQUENCES = (list, tuple, collections.deque)
-_RESTORED = (str, int, float, bool, types.NoneType, bytes, decimal.Decimal, uuid.UUID,
-             datetime.date, datetime.timedelta, typing.Literal)
 
 
 def is_own_class(kind: Any) -> bool:
@@ -29,22 +26,39 @@ def class_of(kind: Any) -> Any:
     return getattr(kind, "__pydantic_generic_metadata__", {}).get("origin") or kind
 
 
-def _is_restored(part: Any) -> bool:
-    kind, arguments = typing.get_origin(part) or part, typing.get_args(part)
-    if kind is types.UnionType:
-        return len(arguments) == 2 and types.NoneType in arguments
-    if kind in (list, dict):
-        return bool(arguments)
-    if is_record(kind):  # A model can also have validators, serializers and private attributes.
-        return (not is_model(kind) and not hasattr(kind, "__post_init__")
-                and all(field.is_argument for field in fields(kind)))
-    return kind in _RESTORED or isinstance(kind, enum.EnumType) or bool(aliased(part))
+def _has_zone_rules(time: datetime.datetime) -> bool:
+    """Only a zone with one fixed offset has an offset without a date."""
+    return time.tzinfo is not None and time.tzinfo.utcoffset(None) is None
 
 
-@functools.lru_cache(maxsize=4096)
-def is_restored(target: Any) -> bool:
-    """Whether every value of a type arrives as it was sent, so that none needs a comparison."""
-    return all(map(_is_restored, parts(target)))
+@per_type
+def _unrestored_fields(record: Any) -> list[tuple[str, Any]]:
+    return [(name, hint) for name, hint in hints(record).items() if not is_restored(hint)]
+
+
+def may_differ(value: Any, target: Any) -> bool:
+    """Return False if a value is known to arrive as it is, without reading it back."""
+    if value is None or is_restored(target):
+        return False
+
+    sent = type(value)
+    if sent is target and is_plain_record(sent):
+        return any(may_differ(getattr(value, name), hint)
+                   for name, hint in _unrestored_fields(sent))
+    if sent is target is datetime.datetime:
+        return _has_zone_rules(value)
+    if target in (Any, object) or (sent is target and sent in (list, dict)):
+        return not is_plain(value)
+
+    kind, arguments = typing.get_origin(target), typing.get_args(target)
+    if kind is types.UnionType and len(arguments) == 2 and arguments[1] is types.NoneType:
+        return may_differ(value, arguments[0])
+    if sent is kind is list and arguments:
+        return any(may_differ(item, arguments[0]) for item in value)
+    if sent is kind is dict and arguments and arguments[0] is str:
+        return any(type(key) is not str or may_differ(item, arguments[1])
+                   for key, item in value.items())
+    return True
 
 
 @dataclass(frozen=True)
@@ -73,8 +87,7 @@ class Change:
 
 def _hidden_changes(sent: Any, arrived: Any, path: str) -> Iterator[Change]:
     if isinstance(sent, datetime.datetime):
-        # Only a zone with one fixed offset has an offset without a date.
-        if sent.tzinfo and sent.tzinfo.utcoffset(None) is None:
+        if _has_zone_rules(sent):
             yield Change(f"{path}.tzinfo", type(sent.tzinfo), type(arrived.tzinfo))
     elif is_model(type(sent)):
         for name, member in (getattr(sent, "__pydantic_private__", None) or {}).items():

@@ -22,6 +22,7 @@ from pawl._shapes import as_integer, check_record
 from pawl._values.encoding import to_json
 from pawl._values.models import is_pydantic_type, to_model, to_pydantic_type
 from pawl._values.records import (
+    Field,
     aliased,
     extra_items,
     fields,
@@ -33,6 +34,7 @@ from pawl._values.records import (
     is_unresolved,
     parts,
 )
+from pawl._values.traits import per_type
 
 _DURATION = re.compile(
     r"(-?)P(?=.)(?:(\d+)Y)?(?:(\d+)W)?(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:([\d.]+)S)?)?"
@@ -139,6 +141,10 @@ def _warn_of_tie(first: str, second: str) -> None:
     )
 
 
+def _mismatch(value: Any, target: Any, path: str) -> ValueError:
+    return ValueError(f"{path} must be {_name(target)}, not {reprlib.repr(value)}")
+
+
 def convert(value: Any, target: Any, path: str) -> Any:
     """Return a JSON value as a `target`, ignoring members that a dataclass does not declare.
 
@@ -147,6 +153,14 @@ def convert(value: Any, target: Any, path: str) -> Any:
     """
     if target is Any or target is object or type(value) is target:
         return value
+    if type(target) is type:  # The most frequent types come before the general analysis.
+        if type(value) is dict and _final_plan(target):
+            return _to_dataclass(value, target, path)
+        if type(value) is str and target in _FROM_STRING:
+            try:
+                return _FROM_STRING[target](value)
+            except (ValueError, ArithmeticError):
+                raise _mismatch(value, target, path) from None
     if is_model(target):
         return to_model(value, target)
 
@@ -195,7 +209,7 @@ def convert(value: Any, target: Any, path: str) -> Any:
         raise TypeError(f"cannot convert {path}; import {target.__forward_arg__} at run time")
     elif kind not in _SCALARS:
         raise TypeError(f"cannot convert {path} to {target!r}; use a Pydantic model")
-    raise ValueError(f"{path} must be {_name(target)}, not {reprlib.repr(value)}")
+    raise _mismatch(value, target, path)
 
 
 def _to_union(value: Any, choices: tuple[Any, ...], path: str) -> Any:
@@ -225,17 +239,40 @@ def _to_union(value: Any, choices: tuple[Any, ...], path: str) -> Any:
     return best[0]
 
 
+def _plan(target: Any) -> list[tuple[Field, Any, frozenset[Any]]]:
+    """Return each field of a dataclass, its type, and the JSON types that need no conversion."""
+    plan = []
+    for field in fields(typing.get_origin(target) or target):
+        hint = hints(target)[field.name]
+        choices = typing.get_args(hint) if typing.get_origin(hint) is types.UnionType else ()
+        is_optional = len(choices) == 2 and types.NoneType in choices
+        unchanged = frozenset(each for each in (choices if is_optional else [hint])
+                              if each in _SCALARS)
+        plan.append((field, hint, unchanged))
+    return plan
+
+
+@per_type
+def _final_plan(target: Any) -> list[tuple[Field, Any, frozenset[Any]]] | None:
+    """Return None unless the type is a dataclass whose annotations are all resolved."""
+    is_final = (dataclasses.is_dataclass(target) and not is_model(target)
+                and not any(map(is_unresolved, hints(target).values())))
+    return _plan(target) if is_final else None
+
+
 def _to_dataclass(value: dict[str, Any], target: Any, path: str) -> Any:
-    kind, members = typing.get_origin(target) or target, hints(target)
+    kind = target if type(target) is type else typing.get_origin(target) or target
     arguments: dict[str, Any] = {}
     generated: dict[str, Any] = {}
-    for field in fields(kind):
-        name, hint = field.name, members[field.name]
+    for field, hint, unchanged in _final_plan(target) or _plan(target):
+        name = field.name
         if name not in value:
             if field.is_required:
                 raise ValueError(f"{path}.{name} is missing")
         elif field.is_argument:
-            arguments[name] = convert(value[name], hint, f"{path}.{name}")
+            item = value[name]
+            arguments[name] = (item if type(item) in unchanged
+                               else convert(item, hint, f"{path}.{name}"))
         elif field.has_factory and not unsupported(hint):
             generated[name] = convert(value[name], hint, f"{path}.{name}")
 

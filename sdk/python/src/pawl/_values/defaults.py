@@ -8,6 +8,7 @@ from typing import Any
 from pawl._values.comparison import SEQUENCES, changes
 from pawl._values.encoding import to_json
 from pawl._values.records import Field, fields, is_model, is_record, unwrapped
+from pawl._values.traits import is_closed, may_generate
 
 
 @dataclass(frozen=True)
@@ -22,6 +23,8 @@ class _Omission:
 
 def _omissions(value: Any, result: Any, path: str) -> Iterator[_Omission]:
     """Walk JSON and the result of its conversion together."""
+    if not may_generate(type(result)):
+        return
     result = unwrapped(result)
     if result is value:
         return
@@ -37,6 +40,8 @@ def _omissions(value: Any, result: Any, path: str) -> Iterator[_Omission]:
         for (key, item), converted in zip(value.items(), result.values(), strict=False):
             yield from _omissions(item, converted, f"{path}[{key!r}]")
     elif isinstance(value, list) and isinstance(result, SEQUENCES):
+        if not any(map(may_generate, set(map(type, result)))):
+            return
         for i, pair in enumerate(zip(value, result, strict=False)):
             yield from _omissions(*pair, f"{path}[{i}]")
 
@@ -82,12 +87,12 @@ class Defaults:
         self._recorded, self._fresh = {}, {}
         return unrecorded
 
-    def read(self, value: Any, read: Callable[[Any], Any], path: str) -> Any:
+    def read(self, value: Any, target: Any, read: Callable[[Any], Any], path: str) -> Any:
         """Return `read` of a copy of `value`, with the defaults that it had before.
 
         `path` identifies the value within its run.
         """
-        copy = to_json(value)
+        copy = value if is_closed(target) else to_json(value)
         result = read(copy)
         omissions = list(_omissions(copy, result, path))
         generated = _generated(omissions)

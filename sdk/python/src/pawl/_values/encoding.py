@@ -17,6 +17,7 @@ from collections.abc import Collection, Mapping, Set
 from typing import Any
 
 from pawl._values.losses import SECRET_REMEDY, masked_secrets
+from pawl._values.traits import is_closed, per_type
 
 _INTEGERS = range(-(2**63), 2**64)
 # Together, these find 19 digits in a row several times faster than a regular expression.
@@ -47,8 +48,21 @@ def _warn_of_mask(path: str) -> None:
     logging.getLogger("pawl").warning("the secret %s is sent as asterisks; %s", path, SECRET_REMEDY)
 
 
+@per_type
+def _dataclass_members(kind: Any) -> tuple[str, ...]:
+    is_dataclass = dataclasses.is_dataclass(kind) and not hasattr(kind, "model_dump")
+    return tuple(field.name for field in dataclasses.fields(kind)) if is_dataclass else ()
+
+
 def _replacement(value: Any) -> Any:
+    if type(value) is decimal.Decimal:
+        return str(value)
+    if names := _dataclass_members(type(value)):
+        return {name: getattr(value, name) for name in names}
     if hasattr(value, "model_dump"):
+        if is_closed(type(value)):
+            with contextlib.suppress(ValueError):  # An assignment has put another type in a field.
+                return value.model_dump(mode="json", by_alias=True, warnings="error")
         dumped = value.model_dump(mode="json", by_alias=True)
         with contextlib.suppress(TypeError):  # A set of models can be dumped only as JSON.
             _check_nulls(dumped, value.model_dump(by_alias=True, warnings=False))
@@ -153,6 +167,14 @@ def plain_copy(value: Any, depth: int = 0) -> Any:
     elif value is None or kind is bool or (kind is float and math.isfinite(value)):
         return value
     raise NotPlain
+
+
+def is_plain(value: Any) -> bool:
+    try:
+        plain_copy(value)
+    except NotPlain:
+        return False
+    return True
 
 
 def to_json(value: Any, target: Any = Any) -> Any:

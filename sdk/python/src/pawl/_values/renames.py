@@ -24,7 +24,16 @@ from decimal import Decimal
 from typing import Any, NamedTuple
 
 from pawl._values.differences import Origin, bare, field_hints
-from pawl._values.records import fields, is_record, is_typed_dict, item_hints, parts, unwrapped
+from pawl._values.records import (
+    fields,
+    hints,
+    is_record,
+    is_typed_dict,
+    item_hints,
+    parts,
+    unwrapped,
+)
+from pawl._values.traits import is_plain_record, per_type
 
 _SIMILAR_CHARACTERS_MIN = 3
 _EXTRA_MEMBERS_MAX = 256  # in one value. More are data, and would fill its turn.
@@ -173,6 +182,28 @@ def _within_array(written: Any, recorded: list[Any], origin: Origin, path: str) 
                 yield from _of_object(now, old, Origin(item), f"{path}[].")
 
 
+@per_type
+def _known_keys(record: Any) -> tuple[frozenset[str], list[tuple[str, Any]]]:
+    """Return the members of a record's JSON, and the types of those that have fields."""
+    members = {each.written_key: hints(record)[each.name] for each in fields(record)}
+    inner = [(key, bare(hint)) for key, hint in members.items() if hint is Any or _has_fields(hint)]
+    return frozenset(members), inner
+
+
+def _may_have_extras(recorded: Any, target: Any) -> bool:
+    """Return False if each object is known to have only the members that its type declares."""
+    if type(recorded) is dict and is_plain_record(target):
+        keys, inner = _known_keys(target)
+        return not keys.issuperset(recorded) or any(
+            _may_have_extras(recorded.get(key), hint) for key, hint in inner)
+    if type(recorded) is list and typing.get_origin(target) is list:
+        [item] = map(bare, typing.get_args(target) or [Any])
+        if is_plain_record(item) and not _known_keys(item)[1]:
+            return not all(map(_known_keys(item)[0].issuperset, filter(None, recorded)))
+        return any(_may_have_extras(each, item) for each in recorded)
+    return isinstance(recorded, dict | list)
+
+
 def _within(written: Any, recorded: Any, origin: Origin, path: str) -> Iterator[Rename]:
     if not isinstance(recorded, dict | list) or written == recorded:
         return
@@ -187,6 +218,8 @@ def _within(written: Any, recorded: Any, origin: Origin, path: str) -> Iterator[
 def renames(written: Any, recorded: Any, origin: Origin) -> list[Rename]:
     """`written` is the JSON of an argument, or None if `origin` was read from `recorded`."""
     if written is None and not (_has_fields(origin.target) or is_record(type(origin.value))):
+        return []
+    if written is None and not _may_have_extras(recorded, bare(origin.target)):
         return []
 
     found = list(dict.fromkeys(_within(written, recorded, origin, "")))

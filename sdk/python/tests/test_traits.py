@@ -1,0 +1,117 @@
+"""A check is skipped only where the type rules its finding out."""
+
+import datetime
+import decimal
+import math
+import zoneinfo
+from dataclasses import dataclass, field
+from typing import Annotated, Any
+
+import pydantic
+import pytest
+
+from pawl._declared import delivery
+from pawl._values import convert, to_json
+from pawl._values.differences import Origin
+from pawl._values.renames import renames
+from pawl._values.traits import is_closed, is_restored
+
+
+class Line(pydantic.BaseModel):
+    price: decimal.Decimal
+    quantity: int = pydantic.Field(1, gt=0)
+    note: str | None = None
+
+
+class Order(pydantic.BaseModel):
+    lines: list[Line]
+    placed: datetime.datetime
+    extra: dict[str, Any] = {}
+
+
+@dataclass
+class Parcel:
+    lines: list[Line] = field(default_factory=list)
+
+
+class Validated(Line):
+    @pydantic.field_validator("note")
+    @classmethod
+    def shout(cls, note):
+        return note and note + "!"
+
+
+class Annotation(pydantic.BaseModel):
+    note: Annotated[str, pydantic.AfterValidator(lambda note: note + "!")]
+
+
+class Stripped(Line, str_strip_whitespace=True):
+    pass
+
+
+class Private(Line):
+    _seen: int = 0
+
+
+class Excluded(Line):
+    secret: str = pydantic.Field("", exclude=True)
+
+
+class Open(Line, extra="allow"):
+    pass
+
+
+class Weights(pydantic.BaseModel):
+    one: float = 0
+    optional: float | None = None
+    many: list[float] = []
+    named: dict[str, float] = {}
+
+
+def warnings_of(value):
+    found = []
+    delivery.delivered(value, type(value), "it", delivery.Warnings(found.append))
+    return found
+
+
+def order(zone=datetime.UTC, **members):
+    placed = datetime.datetime(2030, 1, 1, tzinfo=zone)
+    return Order(lines=[Line(price=1)], placed=placed, **members)
+
+
+def test_an_ordinary_value_is_not_read_back(monkeypatch):
+    read = []
+    monkeypatch.setattr(delivery, "convert", lambda *words: read.append(words))
+    assert warnings_of(order(extra={"a": [1]})) == warnings_of(Parcel([Line(price=1)])) == []
+    assert read == []
+
+
+@pytest.mark.parametrize("kind", [Validated, Annotation, Stripped, Private, Excluded, Open])
+def test_a_model_with_rules_of_its_own_keeps_every_check(kind):
+    assert is_restored(Line) and not is_restored(kind) and not is_closed(list[kind])
+
+
+@pytest.mark.parametrize(("value", "path"), [
+    (order(zoneinfo.ZoneInfo("Europe/Paris")), "value.placed.tzinfo"),
+    (order(extra={"a": (1,)}), "value.extra.a"),
+    (Validated(price=1, note="a"), "value.note"),
+])
+def test_a_change_is_still_found(value, path):
+    [warning] = warnings_of(value)
+    assert path in warning
+
+
+@pytest.mark.filterwarnings("ignore:Pydantic serializer warnings")
+@pytest.mark.parametrize("value", [
+    Weights(one=math.nan), Weights(optional=math.inf), Weights(many=[math.nan]),
+    Weights(named={"a": math.nan}), Line.model_construct(price=decimal.Decimal(1), note=math.nan),
+])
+def test_nan_never_becomes_null(value):
+    with pytest.raises(ValueError, match="NaN"):
+        to_json(value)
+
+
+def test_a_renamed_field_is_found_in_any_item():
+    recorded = {"lines": [{"price": "1"}, {"price": "1", "notes": "fragile"}]}
+    origin = Origin(convert(recorded, Parcel, "value"), Parcel)
+    assert [each.lost for each in renames(None, recorded, origin)] == [("notes",)]
