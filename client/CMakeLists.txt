@@ -3,7 +3,7 @@ find_package(Threads REQUIRED)
 pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 
 pawl_room(client
-  FOLDERS core values names lib people worker .
+  FOLDERS core values names threads lib large people worker .
   ROOMS wire proto
   LIBRARIES PkgConfig::SODIUM Threads::Threads)
 

@@ -10,14 +10,16 @@
 
 #include "client/open.h"
 
+#include "client/large/download.h"
+#include "client/large/upload.h"
 #include "client/lib/access.h"
 #include "client/lib/loop.h"
 #include "client/lib/options.h"
 #include "client/lib/scope.h"
+#include "client/threads/signals.h"
 #include "client/worker/lifecycle.h"
 #include "client/worker/pool.h"
 #include "client/worker/progress.h"
-#include "client/worker/signals.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
 
@@ -40,6 +42,14 @@ static const struct worker_hooks worker_hooks = {
     .closed = worker_closed,
 };
 
+static const struct transfer_hooks transfer_hooks = {
+    .upload = upload_start,
+    .download_for_answer = download_for_answer,
+    .download_for_call = download_for_call,
+    .cancel = transfer_cancel,
+    .cancel_all = transfers_cancel,
+};
+
 static void handle_free(struct pawl *pawl)
 {
     handle_stop(pawl);
@@ -56,7 +66,8 @@ static enum pawl_error core_open(struct pawl *pawl, const struct pawl_options *o
                                   .forward_to = forward_to,
                                   .name = bytes_string(options->name),
                                   .version = bytes_string(options->version),
-                                  .pid = (uint32_t)getpid()};
+                                  .pid = (uint32_t)getpid(),
+                                  .takes_large_values = true};
     if (gethostname(host, sizeof host - 1) == 0 && utf8_is_valid(bytes_string(host)))
         core.host = bytes_string(host);
     if (sodium_init() < 0)
@@ -161,6 +172,9 @@ static enum pawl_error open_with(const struct pawl_options *options, const struc
     if (pawl == NULL)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for a handle");
     pawl->hooks = &worker_hooks;
+    pawl->transfers.hooks = &transfer_hooks;
+    pthread_mutex_init(&pawl->transfers.upload_gate, NULL);
+    pthread_mutex_init(&pawl->transfers.download_gate, NULL);
     pawl->timeout_ms = options->timeout_ms != 0 ? options->timeout_ms : TIMEOUT_MS_DEFAULT;
     pawl->loop = options->loop;
     scope_init(pawl, pawl);

@@ -317,6 +317,11 @@ PAWL_MUST_USE enum pawl_error pawl_result_async(struct pawl *pawl, const struct 
 enum pawl_error pawl_await(struct pawl *pawl, const struct pawl_target *target, uint32_t wait_ms,
                            struct pawl_answer **answer_out, struct pawl_diag *diag);
 
+/* Downloads a large value of a run. Other answers than results have a summary in its place, whose
+ * member "$large" has the `id`. The answer is the value. */
+enum pawl_error pawl_large_value(struct pawl *pawl, const char *run, const char *id,
+                                 struct pawl_answer **answer_out, struct pawl_diag *diag);
+
 /* Reads the state that a function exposes. Waits up to wait_ms until the function has consumed the
  * messages and results that it can take now, but never for a step. Answer: run; state, or
  * oversizedState; fresh, and if that is false, reason and detail. */

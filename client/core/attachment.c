@@ -196,6 +196,7 @@ static void attach(struct client_core *core, struct link *link)
         .fallback_count = core->offer.fallback_count,
         .namespace_name = core->offer.namespace_name,
         .can_confirm = true,
+        .takes_large_values = core->takes_large_values,
         .program = label_bytes(&core->name),
         .version = label_bytes(&core->version),
         .host = label_bytes(&core->host),

@@ -39,6 +39,7 @@ enum pawl_error client_new(const struct client_options *options, uint64_t now_ms
     core->version = label_of(options->version);
     core->host = label_of(options->host);
     core->pid = options->pid;
+    core->takes_large_values = options->takes_large_values;
     requests_init(&core->requests);
     *core_out = core;
     return PAWL_OK;

@@ -35,8 +35,9 @@ struct client_options {
     struct bytes fallback_nodes; /* like nodes; tried when those fail. May be empty */
     uint64_t forward_to;         /* the member to which the socket's node forwards; 0: none */
     uint32_t pid;
-    struct id128 session; /* fresh random */
-    uint64_t seed;        /* random; of the reconnect jitter and of later sessions */
+    struct id128 session;    /* fresh random */
+    uint64_t seed;           /* random; of the reconnect jitter and of later sessions */
+    bool takes_large_values; /* as in struct msg_attach */
 };
 
 /* A request to send: its body is encoded already. */
@@ -107,6 +108,7 @@ struct client_output {
     struct bytes detail, answer;
     struct reason reason;
     uint64_t index;
+    struct id128 run; /* as in struct msg_response */
     struct msg_handout handout;
     uint64_t late_at_ms; /* its time is up then, on the clock of now_ms; UINT64_MAX: never */
     uint64_t silent_ms;  /* it was withdrawn in a silence this long, which can end a lease; or 0 */

@@ -15,12 +15,13 @@ void request_answer(struct client_core *core, struct request *request, enum pawl
         output->detail = response->detail;
         output->answer = response->answer;
         output->index = response->index;
+        output->run = response->run;
         output->reason = (struct reason){response->reason, response->values};
     }
     /* A report that was given up may still be on its way: its fence stays held, for the step was
-     * run. */
+     * run. One whose chunks are missing is sent again. */
     bool is_given_up = error == PAWL_E_TIMEOUT || error == PAWL_E_CANCELLED;
-    if (request->kind == REQUEST_REPORT && !is_given_up)
+    if (request->kind == REQUEST_REPORT && !is_given_up && error != PAWL_E_CHUNKS_MISSING)
         held_remove(&core->held, &request->fence);
     requests_remove(&core->requests, request);
 }

@@ -26,6 +26,7 @@ struct client_core {
     bool expects_standard_names; /* by any welcome, because a follower may not know the caller */
     struct label name, version, host;
     uint32_t pid;
+    bool takes_large_values;
     uint64_t random; /* the state of proto/base/random.h */
     uint64_t now_ms;
     uint32_t heartbeat_ms;

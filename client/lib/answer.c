@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "client/values/reader.h"
+#include "proto/large/lift.h"
 #include "proto/text/json.h"
 
 static void reader_drop(struct pawl_answer *answer)
@@ -59,13 +60,18 @@ void answer_done(struct pawl_answer *answer)
     buffer_done(&answer->kept);
 }
 
-struct pawl_answer *answer_keep(const struct pawl_answer *answer)
+struct pawl_answer *answer_keep(struct pawl_answer *answer)
 {
     struct pawl_answer *copy = calloc(1, sizeof *copy);
-    struct buffer kept = {0};
+    struct buffer kept = {.limit = LARGE_BUFFER_BYTES_MAX};
     if (copy == NULL)
         return NULL;
-    buffer_append(&kept, answer->value.data, answer->value.size);
+    if (!answer->is_owned && answer->kept.size > 0) {
+        kept = answer->kept;
+        answer->kept = (struct buffer){0};
+    } else {
+        buffer_append(&kept, answer->value.data, answer->value.size);
+    }
     buffer_append(&kept, answer->detail.data, answer->detail.size);
     if (kept.is_failed) {
         buffer_done(&kept);
@@ -129,6 +135,7 @@ uint64_t pawl_answer_index(const struct pawl_answer *answer)
 const char *pawl_answer_json(struct pawl_answer *answer)
 {
     if (answer->json.size == 0) {
+        answer->json.limit = LARGE_BUFFER_BYTES_MAX;
         json_write(answer->value.size > 0 ? answer->value : value_null, JSON_COMPACT,
                    &answer->json);
         buffer_append(&answer->json, "", 1);
@@ -147,6 +154,7 @@ const char *pawl_answer_text(struct pawl_answer *answer, const char *key)
     struct bytes value, text;
     if (!value_map_get(answer->value, bytes_string(key), &value) || !value_string(value, &text))
         return NULL;
+    answer->texts.limit = LARGE_BUFFER_BYTES_MAX;
     return arena_string(&answer->texts, text);
 }
 

@@ -9,6 +9,7 @@
 struct pawl_answer {
     enum pawl_error error;
     uint64_t index;
+    struct id128 run;     /* of a result that has handles */
     struct bytes value;   /* borrowed, or in kept */
     struct bytes detail;  /* the same */
     const char *words;    /* detail with its NUL */
@@ -29,7 +30,7 @@ void answer_set_reason(struct pawl_answer *answer, struct reason reason);
 /* Accepts NULL, which a call returns if it fails before it is sent. */
 struct reason answer_reason(const struct pawl_answer *answer);
 void answer_done(struct pawl_answer *answer);
-/* A copy that owns everything; NULL: no memory. */
-struct pawl_answer *answer_keep(const struct pawl_answer *answer);
+/* A copy that owns everything; NULL: no memory. It takes a restored value instead of copying it. */
+struct pawl_answer *answer_keep(struct pawl_answer *answer);
 
 #endif

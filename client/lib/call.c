@@ -5,22 +5,24 @@
 #include "client/lib/question.h"
 #include "proto/messages/traceparent.h"
 #include "proto/text/json.h"
-#include "proto/text/json_quoting.h"
+#include "proto/text/json_large.h"
 
 /* start */
 
-static enum pawl_error input_read(const struct pawl_start *start, struct buffer *input,
+static enum pawl_error input_read(const struct pawl_start *start, struct lifting *lifting,
+                                  struct buffer *parsed, struct bytes *input_out,
                                   struct pawl_diag *diag)
 {
-    if (start->input_json != NULL)
-        return json_read_input(bytes_string(start->input_json), NULL, input, diag);
-    if (start->input_msgpack == NULL)
-        return PAWL_OK;
-    struct bytes given = bytes_of(start->input_msgpack, start->input_msgpack_bytes);
-    TRY(value_check(given, NULL, diag));
-    buffer_append(input, given.data, given.size);
-    return input->is_failed ? diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for the input")
-                            : PAWL_OK;
+    if (start->input_json != NULL) {
+        TRY(json_read_large(bytes_string(start->input_json), &value_limits_large, true, parsed,
+                            diag));
+        *input_out = buffer_bytes(parsed);
+    } else if (start->input_msgpack != NULL) {
+        *input_out = bytes_of(start->input_msgpack, start->input_msgpack_bytes);
+        if (input_out->size == 0)
+            return value_check(*input_out, NULL, diag);
+    }
+    return lifting_take_given(lifting, input_out, diag);
 }
 
 /* On the wire, 0 allows the reuse. */
@@ -41,7 +43,9 @@ static enum pawl_error reuse_encode(enum pawl_on_reuse on_reuse, uint8_t *policy
 static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *given, uint64_t nonce,
                                 struct way way, struct pawl_diag *diag)
 {
-    struct buffer input = {0}, attributes = {0};
+    struct buffer parsed = {0}, attributes = {0};
+    struct bytes input = {NULL, 0};
+    struct lifting lifting = question_lifting(pawl);
     struct pawl_start start = {.size = sizeof start};
     uint8_t on_reuse = ON_REUSE_ALLOW;
     TRY(options_take(&start, sizeof start, given, diag));
@@ -52,7 +56,7 @@ static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *give
     TRY(text_edges_check(start.workflow_id, "the workflow id", diag));
     if (start.priority > PRIORITY_LAST)
         return diag_fail(diag, PAWL_E_INVALID, "the priority must be from 1 (first) to 5");
-    enum pawl_error error = input_read(&start, &input, diag);
+    enum pawl_error error = input_read(&start, &lifting, &parsed, &input, diag);
     if (error == PAWL_OK && start.attributes_json != NULL)
         error = json_read(bytes_string(start.attributes_json), NULL, &attributes, diag);
     if (error == PAWL_OK) {
@@ -61,7 +65,7 @@ static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *give
             .definition = bytes_string(start.definition),
             .version = bytes_string(start.version),
             .workflow_id = bytes_string(start.workflow_id),
-            .input = buffer_bytes(&input),
+            .input = input,
             .on_conflict = (uint8_t)start.on_conflict,
             .on_reuse = on_reuse,
             .is_reuse_unstated = start.on_reuse == PAWL_REUSE_UNSTATED,
@@ -77,12 +81,14 @@ static enum pawl_error start_by(struct pawl *pawl, const struct pawl_start *give
         const struct question question = {.kind = kind,
                                           .message = &message,
                                           .request_id = start.request_id,
+                                          .parcel = &lifting.parcel,
                                           .timeout_ms =
                                               question_timeout_ms(pawl, start.timeout_ms)};
         error = question_ask(pawl, &question, way, diag);
     }
+    lifting_done(&lifting);
     buffer_done(&attributes);
-    buffer_done(&input);
+    buffer_done(&parsed);
     return error;
 }
 
@@ -304,17 +310,20 @@ enum pawl_error pawl_reply(struct pawl *pawl, const struct pawl_reply *given,
 /* What a control gives in JSON, as values. */
 struct control_values {
     struct buffer output, variables, input, map, options;
+    struct lifting lifting;
 };
 
 static enum pawl_error control_read(const struct pawl_control *control,
                                     struct control_values *values, struct pawl_diag *diag)
 {
     if (control->output_json != NULL)
-        TRY(json_read(bytes_string(control->output_json), NULL, &values->output, diag));
+        TRY(json_read_large(bytes_string(control->output_json), &value_limits_large, false,
+                            &values->output, diag));
     if (control->variables_json != NULL)
         TRY(json_read(bytes_string(control->variables_json), NULL, &values->variables, diag));
     if (control->input_json != NULL)
-        TRY(json_read_input(bytes_string(control->input_json), NULL, &values->input, diag));
+        TRY(json_read_large(bytes_string(control->input_json), &value_limits_large, true,
+                            &values->input, diag));
     if (control->map_json != NULL)
         TRY(json_read(bytes_string(control->map_json), NULL, &values->map, diag));
     return PAWL_OK;
@@ -328,6 +337,25 @@ static enum request_kind control_kind(const struct msg_control *message)
     if (message->renews_compensations || message->renews_key)
         return REQUEST_CONTROL_RENEW;
     return message->visit.size > 0 ? REQUEST_CONTROL_AT : REQUEST_CONTROL;
+}
+
+/* A change is merged into a value, so the engine must be able to read all of it. */
+static enum pawl_error change_take(struct lifting *lifting, struct bytes *change,
+                                   struct pawl_diag *diag)
+{
+    if (change->size > VALUE_BYTES_MAX)
+        return diag_fail(diag, PAWL_E_LIMIT, "the change has %zu bytes, and the limit is %zu MiB",
+                         change->size, VALUE_BYTES_MAX >> 20);
+    return lifting_take_given(lifting, change, diag);
+}
+
+static enum pawl_error control_pack(struct msg_control *message, struct lifting *lifting,
+                                    struct pawl_diag *diag)
+{
+    TRY(lifting_take_given(lifting, &message->output, diag));
+    TRY(change_take(lifting, &message->variables, diag));
+    return message->act == CONTROL_SET ? change_take(lifting, &message->input, diag)
+                                       : lifting_take_given(lifting, &message->input, diag);
 }
 
 /* The struct gets no further members, because `options_json` reaches every declared option. */
@@ -364,7 +392,9 @@ static enum pawl_error control_ask(struct pawl *pawl, const struct pawl_control 
         return diag_fail(diag, PAWL_E_INVALID, "invalid run id \"%s\"; expected a UUID",
                          control->run);
     TRY(repair_complete(&message, REPAIR_OF_RUN, control->options_json, &values->options, diag));
+    TRY(control_pack(&message, &values->lifting, diag));
     const struct question question = {.kind = control_kind(&message),
+                                      .parcel = &values->lifting.parcel,
                                       .message = &message,
                                       .request_id = control->request_id,
                                       .timeout_ms = question_timeout_ms(pawl, control->timeout_ms)};
@@ -374,7 +404,7 @@ static enum pawl_error control_ask(struct pawl *pawl, const struct pawl_control 
 static enum pawl_error control_by(struct pawl *pawl, const struct pawl_control *given,
                                   struct way way, struct pawl_diag *diag)
 {
-    struct control_values values = {.output = {0}};
+    struct control_values values = {.lifting = question_lifting(pawl)};
     struct pawl_control control = {.size = sizeof control};
     if (way.answer_out != NULL)
         *way.answer_out = NULL;
@@ -394,6 +424,7 @@ static enum pawl_error control_by(struct pawl *pawl, const struct pawl_control *
     buffer_done(&values.input);
     buffer_done(&values.map);
     buffer_done(&values.options);
+    lifting_done(&values.lifting);
     return error;
 }
 
@@ -413,8 +444,9 @@ enum pawl_error pawl_control_async(struct pawl *pawl, const struct pawl_control 
 
 static enum pawl_error publish_ask(struct pawl *pawl, const struct pawl_publish *publish,
                                    struct bytes event, struct bytes input, uint64_t nonce,
-                                   struct way way, struct pawl_diag *diag)
+                                   struct lifting *lifting, struct way way, struct pawl_diag *diag)
 {
+    TRY(lifting_take_given(lifting, &input, diag));
     struct msg_publish message = {
         .namespace_name = question_namespace(pawl),
         .event = event,
@@ -446,6 +478,7 @@ static enum pawl_error publish_ask(struct pawl *pawl, const struct pawl_publish 
                                                                        : REQUEST_PUBLISH,
                                       .message = &message,
                                       .request_id = publish->request_id,
+                                      .parcel = &lifting->parcel,
                                       .timeout_ms = question_timeout_ms(pawl, publish->timeout_ms)};
     return question_ask(pawl, &question, way, diag);
 }
@@ -455,6 +488,7 @@ static enum pawl_error publish_by(struct pawl *pawl, const struct pawl_publish *
 {
     struct pawl_publish publish = {.size = sizeof publish};
     struct buffer event = {0}, input = {0};
+    struct lifting lifting = question_lifting(pawl);
     if (way.answer_out != NULL)
         *way.answer_out = NULL;
     TRY(options_take(&publish, sizeof publish, given, diag));
@@ -466,10 +500,12 @@ static enum pawl_error publish_by(struct pawl *pawl, const struct pawl_publish *
         TRY(text_edges_check(publish.workflow_id, "the workflow id", diag));
     enum pawl_error error = published_pack(&publish, &event, diag);
     if (error == PAWL_OK && publish.input_json != NULL)
-        error = json_read_input(bytes_string(publish.input_json), NULL, &input, diag);
+        error = json_read_large(bytes_string(publish.input_json), &value_limits_large, true, &input,
+                                diag);
     if (error == PAWL_OK)
-        error = publish_ask(pawl, &publish, buffer_bytes(&event), buffer_bytes(&input), nonce, way,
-                            diag);
+        error = publish_ask(pawl, &publish, buffer_bytes(&event), buffer_bytes(&input), nonce,
+                            &lifting, way, diag);
+    lifting_done(&lifting);
     buffer_done(&input);
     buffer_done(&event);
     return error;

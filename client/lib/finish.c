@@ -4,9 +4,10 @@
 #include "client/lib/report.h"
 #include "proto/text/callback_token.h"
 #include "proto/text/json.h"
+#include "proto/text/json_large.h"
 
 static enum pawl_error finish_ask(struct pawl *pawl, const struct pawl_step_finish *given,
-                                  struct arena *texts, struct buffer *output,
+                                  struct lifting *lifting, struct buffer *output,
                                   struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
     struct pawl_step_finish finish = {.size = sizeof finish};
@@ -18,9 +19,12 @@ static enum pawl_error finish_ask(struct pawl *pawl, const struct pawl_step_fini
     if (finish.problem != NULL && finish.output_json != NULL)
         return diag_fail(diag, PAWL_E_INVALID, "specify an output or a problem, not both");
     if (finish.problem != NULL)
-        TRY(report_fault_read(finish.problem, texts, &message.fault, diag));
+        TRY(report_fault_read(finish.problem, &lifting->arena, &message.fault, diag));
+    /* A member belongs to a namespace, and a callback token names none. */
     if (finish.output_json != NULL)
-        TRY(json_read(bytes_string(finish.output_json), NULL, output, diag));
+        TRY(json_read_large(bytes_string(finish.output_json),
+                            finish.callback_token != NULL ? NULL : &value_limits_large, false,
+                            output, diag));
     if (finish.callback_token != NULL) {
         if (finish.idempotency_key != NULL)
             return diag_fail(diag, PAWL_E_INVALID, "specify a key or a callback token, not both");
@@ -29,10 +33,13 @@ static enum pawl_error finish_ask(struct pawl *pawl, const struct pawl_step_fini
     }
     callback_tokens_mask(output);
     message.output = buffer_bytes(output);
+    if (message.output.size > 0)
+        TRY(lifting_take(lifting, &message.output, diag));
     const struct question question = {.kind = finish.callback_token != NULL ? REQUEST_CALLBACK
                                                                             : REQUEST_FINISH,
                                       .message = &message,
                                       .request_id = finish.request_id,
+                                      .parcel = &lifting->parcel,
                                       .timeout_ms = pawl->timeout_ms};
     return question_wait(pawl, &question, answer_out, diag);
 }
@@ -40,13 +47,13 @@ static enum pawl_error finish_ask(struct pawl *pawl, const struct pawl_step_fini
 enum pawl_error pawl_step_finish(struct pawl *pawl, const struct pawl_step_finish *finish,
                                  struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
-    struct arena texts = {0};
+    struct lifting lifting = question_lifting(pawl);
     struct buffer output = {0};
     if (answer_out != NULL)
         *answer_out = NULL;
-    const enum pawl_error error = finish_ask(pawl, finish, &texts, &output, answer_out, diag);
+    const enum pawl_error error = finish_ask(pawl, finish, &lifting, &output, answer_out, diag);
     buffer_done(&output);
-    arena_done(&texts);
+    lifting_done(&lifting);
     return error;
 }
 

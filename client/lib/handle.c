@@ -52,6 +52,23 @@ bool handle_submit(struct pawl *pawl, struct submission *submission)
     return is_taken;
 }
 
+/* A loop is freed only after its handles are closing, which the mutex keeps from happening here. */
+bool handle_submit_foreign(struct pawl *pawl, struct submission *submission)
+{
+    if (pawl->loop == NULL)
+        return handle_submit(pawl, submission);
+
+    pthread_mutex_lock(&pawl->mutex);
+    const bool is_taken = !pawl->is_closing;
+    if (is_taken) {
+        LIST_APPEND(&pawl->submitted, submission, link);
+        atomic_store(&pawl->is_poked, true);
+        pawl->loop_poke(pawl->loop);
+    }
+    pthread_mutex_unlock(&pawl->mutex);
+    return is_taken;
+}
+
 /* Calls */
 
 void call_end(struct pawl *pawl, struct call *call, enum pawl_error error)
@@ -82,9 +99,16 @@ static void request_name(struct pawl *pawl, struct client_request *request)
         request->request = ids_timed(pawl->ids);
 }
 
-void call_run(struct pawl *pawl, struct submission *submission)
+void call_stall_or_end(struct pawl *pawl, struct call *call, enum pawl_error error)
 {
-    struct call *call = (struct call *)submission;
+    if (call->request.kind == REQUEST_REPORT && is_passing(error))
+        LIST_PREPEND(&pawl->stalled, call, link);
+    else
+        call_end(pawl, call, error);
+}
+
+void call_send(struct pawl *pawl, struct call *call)
+{
     request_name(pawl, &call->request);
     call->request.token = (uint64_t)(uintptr_t)call;
     call->request.body = buffer_bytes(&call->body);
@@ -105,11 +129,16 @@ void call_run(struct pawl *pawl, struct submission *submission)
     if (!call->keeps_body)
         call->body = sent;
     LIST_REMOVE(&pawl->calls, call, link);
-    if (call->request.kind == REQUEST_REPORT && is_passing(error)) {
-        LIST_PREPEND(&pawl->stalled, call, link);
-        return;
-    }
-    call_end(pawl, call, error);
+    call_stall_or_end(pawl, call, error);
+}
+
+void call_run(struct pawl *pawl, struct submission *submission)
+{
+    struct call *call = (struct call *)submission;
+    if (call->parcel.count > 0)
+        pawl->transfers.hooks->upload(pawl, call);
+    else
+        call_send(pawl, call);
 }
 
 static void stalled_run(struct pawl *pawl)
@@ -140,7 +169,14 @@ static void answer_give(struct pawl *pawl, const struct client_output *output)
 {
     struct call *call = (struct call *)(uintptr_t)output->token;
     LIST_REMOVE(&pawl->calls, call, link);
+    if (output->error == PAWL_E_CHUNKS_MISSING && call->parcel.count > 0) {
+        call->missing_count++;
+        pawl->transfers.hooks->upload(pawl, call);
+        return;
+    }
+
     answer_set(&pawl->answer, output->error, output->detail, output->answer, output->index);
+    pawl->answer.run = output->run;
     if (output->error != PAWL_OK)
         answer_set_reason(&pawl->answer, output->reason);
     call->answered(pawl, call, &pawl->answer);
@@ -382,6 +418,7 @@ static uint32_t pause_ms(const struct pawl *pawl)
 
 void handle_end(struct pawl *pawl)
 {
+    pawl->transfers.hooks->cancel_all(pawl);
     while (pawl->calls.first != NULL) {
         struct call *call = pawl->calls.first;
         LIST_REMOVE(&pawl->calls, call, link);

@@ -5,7 +5,7 @@
  * 2. A submission is made under the mutex; the thread is woken only when it sleeps.
  * 3. Outputs of a step are carried out before the next step; frames leave once in a turn.
  * 4. A handle in a loop (loop.c) has no thread: the loop's thread takes that role. Other threads
- *    submit to such a handle only for the tasks of its worker.
+ *    submit to such a handle only for the tasks of its worker, and for transfers.
  */
 #ifndef PAWL_CLIENT_HANDLE_H
 #define PAWL_CLIENT_HANDLE_H
@@ -15,6 +15,7 @@
 #include "client/core/core.h"
 #include "client/lib/answer.h"
 #include "client/lib/ids.h"
+#include "client/values/restoration.h"
 #include "proto/base/list.h"
 #include "wire/wire.h"
 
@@ -31,9 +32,25 @@ struct call {
     LIST_LINK(struct call) link;
     struct client_request request;
     struct buffer body;
-    uint32_t timeout_ms; /* 0: none */
-    bool keeps_body;     /* after the core has copied it */
+    uint32_t timeout_ms;       /* 0: none */
+    bool keeps_body;           /* after the core has copied it */
+    uint8_t missing_count;     /* answers with PAWL_E_CHUNKS_MISSING */
+    struct parcel parcel;      /* is uploaded first; a call that has one keeps its body */
+    struct transfer *transfer; /* has the call instead of the core; NULL: none */
     void (*answered)(struct pawl *pawl, struct call *call, struct pawl_answer *answer);
+};
+
+struct user_call;
+
+/* The functions of client/large/, which itself makes calls. */
+struct transfer_hooks {
+    void (*upload)(struct pawl *pawl, struct call *call);
+    bool (*download_for_answer)(struct pawl *pawl, struct user_call *call,
+                                struct pawl_answer *answer);
+    bool (*download_for_call)(struct pawl *pawl, struct user_call *call,
+                              const struct restoration *restoration);
+    void (*cancel)(struct transfer *transfer);
+    void (*cancel_all)(struct pawl *pawl);
 };
 
 /* What the handle tells its worker, on the library's thread. There may be no worker any more. */
@@ -63,6 +80,7 @@ struct scope {
     struct id128 request_id, request_alias;
     pawl_answered answered;
     void *user;
+    struct relay relay;
     _Atomic uint32_t reference_count; /* the user, calls, `cancel`; of a root: scopes, its loop */
     _Atomic uint32_t pending_count;
     _Atomic uint32_t epoch; /* calls of an earlier one are cancelled */
@@ -88,6 +106,14 @@ struct pawl {
     const struct loop_hooks *loop_hooks;
     LIST_LINK(struct pawl) loop_link, active_link;
     bool is_active; /* it is in the loop's list of handles with submissions */
+    void (*loop_poke)(struct pawl_loop *loop); /* from any thread */
+    _Atomic bool is_poked;                     /* by handle_submit_foreign */
+    struct {
+        const struct transfer_hooks *hooks;
+        LIST_OF(struct transfer) running;           /* on the library's thread */
+        pthread_mutex_t upload_gate, download_gate; /* held while a chunk is in flight */
+        _Atomic uint64_t answered_ms;               /* the last chunk */
+    } transfers;
 
     /* Under the mutex. */
     LIST_OF(struct submission) submitted;
@@ -123,12 +149,18 @@ struct pawl {
 MUST_USE enum pawl_error handle_enter(struct pawl *pawl);
 /* False: it is closing; the submission was not taken. */
 MUST_USE bool handle_submit(struct pawl *pawl, struct submission *submission);
+/* The same from a thread that a handle in a loop does not expect. */
+MUST_USE bool handle_submit_foreign(struct pawl *pawl, struct submission *submission);
 /* On the library's thread: step the core and do what it says. */
 enum pawl_error handle_step(struct pawl *pawl, struct client_input input);
 /* From any thread: a step waits, and the lease is over. */
 void handle_renew(struct pawl *pawl);
 /* The run of a call's submission. */
 void call_run(struct pawl *pawl, struct submission *submission);
+/* Gives a call to the core, once its parcel is uploaded. */
+void call_send(struct pawl *pawl, struct call *call);
+/* Like call_end, but a report is tried again after a passing error. */
+void call_stall_or_end(struct pawl *pawl, struct call *call, enum pawl_error error);
 /* Answers a call that the core does not have. */
 void call_end(struct pawl *pawl, struct call *call, enum pawl_error error);
 void handle_event(struct pawl *pawl, const struct wire_event *event);

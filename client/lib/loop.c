@@ -112,10 +112,17 @@ static void deactivate(struct pawl_loop *loop, struct pawl *pawl)
     loop->active_count--;
 }
 
+static void poke(struct pawl_loop *loop)
+{
+    if (!atomic_exchange(&loop->is_poked, true))
+        wire_poke(loop->wire);
+}
+
 void loop_add(struct pawl *pawl)
 {
     static const struct loop_hooks hooks = {.submitted = loop_activate, .dialled = route_add};
     pawl->loop_hooks = &hooks;
+    pawl->loop_poke = poke;
     pawl->wire = pawl->loop->wire;
     scope_hold(pawl);
     LIST_APPEND(&pawl->loop->handles, pawl, loop_link);
@@ -128,8 +135,8 @@ static void shared_activate(struct pawl *pawl)
     struct pawl_loop *loop = pawl->loop;
     if (pthread_equal(atomic_load_explicit(&loop->runner, memory_order_relaxed), pthread_self()))
         loop_activate(pawl);
-    else if (!atomic_exchange(&loop->is_poked, true))
-        wire_poke(loop->wire);
+    else
+        poke(loop);
 }
 
 static const struct loop_hooks shared_hooks = {.submitted = shared_activate, .dialled = route_add};
@@ -215,7 +222,7 @@ static void activate_poked(struct pawl_loop *loop)
     wire_poke_take(loop->wire);
     atomic_store(&loop->is_poked, false);
     for (struct pawl *pawl = loop->handles.first; pawl != NULL; pawl = pawl->loop_link.next)
-        if (pawl->loop_hooks == &shared_hooks)
+        if (atomic_exchange(&pawl->is_poked, false) || pawl->loop_hooks == &shared_hooks)
             loop_activate(pawl);
 }
 

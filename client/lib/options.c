@@ -3,7 +3,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "proto/text/json.h"
+#include "proto/text/json_large.h"
 
 enum pawl_error options_take(void *options, size_t size, const void *given, struct pawl_diag *diag)
 {
@@ -66,10 +66,11 @@ enum pawl_error repair_complete(struct msg_control *message, enum repair_scope s
                                 struct pawl_diag *diag)
 {
     /* The usual limits apply to each option, not to all of them together. */
-    static const struct value_limits limits = {
-        .bytes_max = FRAME_BYTES_MAX, .depth_max = VALUE_DEPTH_MAX + 1, .nodes_max = UINT32_MAX};
+    static const struct value_limits limits = {.bytes_max = 2 * LARGE_VALUE_BYTES_MAX,
+                                               .depth_max = VALUE_DEPTH_MAX + 1,
+                                               .nodes_max = UINT32_MAX};
     if (options_json != NULL) {
-        TRY(json_read(bytes_string(options_json), &limits, storage, diag));
+        TRY(json_read_large(bytes_string(options_json), &limits, false, storage, diag));
         TRY(repair_options_set(message, buffer_bytes(storage), diag));
     }
     TRY(new_id_check(message->new_id, diag));

@@ -9,6 +9,15 @@
 static enum pawl_error user_call_fill(struct user_call *call, const struct pawl *pawl,
                                       const struct question *question, struct pawl_diag *diag)
 {
+    if (question->restoration != NULL) {
+        call->restoration = restoration_copy(question->restoration);
+        return call->restoration != NULL
+                   ? PAWL_OK
+                   : diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for a call");
+    }
+    if (question->parcel != NULL && !parcel_share(&call->call.parcel, question->parcel))
+        return diag_fail(diag, PAWL_E_NO_MEMORY, "no memory for a call");
+
     const struct request_rule *rule = request_rule((uint8_t)question->kind);
     if (rule->id == ID_TIMED) {
         call->call.request.request = pawl->scope.request_id;
@@ -42,10 +51,8 @@ static enum pawl_error ask(struct pawl *pawl, const struct question *question, s
     enum pawl_error error = user_call_fill(call, pawl, question, diag);
     if (error == PAWL_OK && !scope_submit(pawl, call))
         error = diag_fail(diag, PAWL_E_CLOSED, "the handle is closing");
-    if (error != PAWL_OK) {
-        buffer_done(&call->call.body);
-        free(call);
-    }
+    if (error != PAWL_OK)
+        user_call_free(call);
     return error;
 }
 
@@ -143,6 +150,12 @@ uint64_t question_now_us(void)
 struct bytes question_namespace(const struct pawl *pawl)
 {
     return bytes_string(pawl->namespace_name);
+}
+
+struct lifting question_lifting(const struct pawl *pawl)
+{
+    return (struct lifting){.namespace_name = question_namespace(pawl),
+                            .relayed = pawl->scope.relay.parcel};
 }
 
 /* Lists */

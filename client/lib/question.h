@@ -13,6 +13,8 @@ struct question {
     bool is_patient;          /* as in struct client_request */
     call_follow_up follow_up; /* NULL: one request suffices */
     uint32_t follow_up_timeout_ms;
+    const struct parcel *parcel;           /* of the handles in the message; may be NULL */
+    const struct restoration *restoration; /* instead of a request; may be NULL */
 };
 
 /* Either of the two ways. */
@@ -38,6 +40,8 @@ MUST_USE enum pawl_error question_list(struct pawl *pawl, enum request_kind kind
 uint32_t question_timeout_ms(const struct pawl *pawl, uint32_t timeout_ms);
 /* Empty: the handle names none. */
 struct bytes question_namespace(const struct pawl *pawl);
+/* For the values of a call; end it with lifting_done. */
+struct lifting question_lifting(const struct pawl *pawl);
 /* Microseconds since 1970. */
 uint64_t question_now_us(void);
 

@@ -2,8 +2,8 @@
 #include "client/lib/options.h"
 #include "client/lib/question.h"
 #include "client/lib/report.h"
+#include "proto/base/arena_take.h"
 #include "proto/messages/remote_messages.h"
-#include "proto/reasons/excess.h"
 
 static enum pawl_error worker_read(const struct pawl *pawl, const char *id,
                                    struct msg_remote_worker *worker_out, struct pawl_diag *diag)
@@ -56,7 +56,8 @@ static enum pawl_error poll_ask(struct pawl *pawl, const struct pawl_remote_poll
                                .program = bytes_string(poll.program),
                                .version = bytes_string(poll.version),
                                .host = bytes_string(poll.host),
-                               .pid = poll.pid};
+                               .pid = poll.pid,
+                               .takes_large_values = pawl->scope.relay.takes_large_values};
     TRY(worker_read(pawl, poll.worker_id, &message.worker, diag));
     TRY(fences_read(poll.held, poll.held_count, arena, &message.held, diag));
     TRY(list_new(arena, poll.type_count, sizeof(struct bytes), &message.types, diag));
@@ -85,26 +86,10 @@ enum pawl_error pawl_remote_poll(struct pawl *pawl, const struct pawl_remote_pol
     return error;
 }
 
-/* The step fails: another attempt would do the work again and return the same output. */
-static enum pawl_error output_reject(struct arena *arena, struct msg_report *report,
-                                     struct pawl_diag *diag)
-{
-    struct pawl_diag cause, detail;
-    output_excess_describe(report->output, &cause);
-    (void)diag_fail(&detail, PAWL_E_INVALID, REPORT_OUTPUT_REJECTED "%s", cause.text);
-    const struct pawl_problem problem = {.size = sizeof problem,
-                                         .title = REPORT_UNDELIVERABLE,
-                                         .detail = detail.text,
-                                         .is_final = true,
-                                         .effect = PAWL_EFFECT_DONE};
-    report->outcome = REPORT_FAILED;
-    report->output = bytes_of(NULL, 0);
-    return report_fault_read(&problem, arena, &report->fault, diag);
-}
-
-static enum pawl_error report_read(const struct pawl_remote_report *given, struct arena *arena,
+static enum pawl_error report_read(const struct pawl_remote_report *given, struct lifting *lifting,
                                    struct msg_report *report_out, struct pawl_diag *diag)
 {
+    struct arena *arena = &lifting->arena;
     struct pawl_remote_report report = {.size = sizeof report};
     TRY(options_take(&report, sizeof report, given, diag));
     *report_out = (struct msg_report){
@@ -116,31 +101,38 @@ static enum pawl_error report_read(const struct pawl_remote_report *given, struc
         return diag_fail(diag, PAWL_E_INVALID, "a report has no valid outcome");
     if (report.outcome == PAWL_STEP_FAILED)
         return report_fault_read(report.problem, arena, &report_out->fault, diag);
-    if (report.outcome == PAWL_STEP_COMPLETED && report.turn_bytes > 0)
-        report_out->turn = turn_admit(bytes_of(report.turn_msgpack, report.turn_bytes), arena);
+    if (report.outcome == PAWL_STEP_COMPLETED && report.turn_bytes > 0) {
+        report_out->turn = bytes_of(report.turn_msgpack, report.turn_bytes);
+        TRY(lifting_shrink_turn(lifting, &report_out->turn, diag));
+        TRY(lifting_seal(lifting, &report_out->turn, diag));
+    }
     if (report.outcome != PAWL_STEP_COMPLETED || report.output_bytes == 0)
         return PAWL_OK;
+
+    struct pawl_diag cause;
     report_out->output = bytes_of(report.output_msgpack, report.output_bytes);
-    const enum pawl_error error = value_check(report_out->output, NULL, NULL);
+    const enum pawl_error error = lifting_take(lifting, &report_out->output, &cause);
     if (error == PAWL_E_NO_MEMORY)
         return diag_fail(diag, error, "no memory for a call");
-    return error == PAWL_OK ? PAWL_OK : output_reject(arena, report_out, diag);
+    return error == PAWL_OK ? PAWL_OK : report_output_reject(report_out, cause.text, arena, diag);
 }
 
 static enum pawl_error reports_ask(struct pawl *pawl, const char *worker_id,
                                    const struct pawl_remote_report *given, size_t count,
-                                   struct arena *arena, struct pawl_answer **answer_out,
+                                   struct lifting *lifting, struct pawl_answer **answer_out,
                                    struct pawl_diag *diag)
 {
     struct msg_reports message;
     TRY(worker_read(pawl, worker_id, &message.worker, diag));
-    TRY(list_new(arena, count, sizeof(struct msg_report), &message.reports, diag));
+    TRY(list_new(&lifting->arena, count, sizeof(struct msg_report), &message.reports, diag));
     struct msg_report *reports = message.reports.elements;
     for (size_t i = 0; i < count; i++) /* the caller's struct may have another size than ours */
-        TRY(report_read((const void *)((const char *)given + i * given->size), arena, &reports[i],
+        TRY(report_read((const void *)((const char *)given + i * given->size), lifting, &reports[i],
                         diag));
-    const struct question question = {
-        .kind = REQUEST_REPORTS, .message = &message, .timeout_ms = pawl->timeout_ms};
+    const struct question question = {.kind = REQUEST_REPORTS,
+                                      .message = &message,
+                                      .parcel = &lifting->parcel,
+                                      .timeout_ms = pawl->timeout_ms};
     return question_wait(pawl, &question, answer_out, diag);
 }
 
@@ -148,12 +140,12 @@ enum pawl_error pawl_remote_report(struct pawl *pawl, const char *worker_id,
                                    const struct pawl_remote_report *reports, size_t count,
                                    struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
-    struct arena arena = {0};
+    struct lifting lifting = question_lifting(pawl);
     if (answer_out != NULL)
         *answer_out = NULL;
     const enum pawl_error error =
-        reports_ask(pawl, worker_id, reports, count, &arena, answer_out, diag);
-    arena_done(&arena);
+        reports_ask(pawl, worker_id, reports, count, &lifting, answer_out, diag);
+    lifting_done(&lifting);
     return error;
 }
 
@@ -197,6 +189,43 @@ enum pawl_error pawl_remote_save(struct pawl *pawl, const struct pawl_remote_che
     return question_wait(pawl, &question, answer_out, diag);
 }
 
+/* A node counts the stored bytes of a page. This ends it before the turn that takes it past the size
+ * of one large value. Without memory, it stays as it is. */
+static bool page_shorten(struct user_call *call, struct pawl_answer *answer)
+{
+    (void)call;
+    const struct bytes page = answer->value;
+    if (answer->error != PAWL_OK || value_whole_size(page) <= LARGE_VALUE_BYTES_MAX)
+        return false;
+
+    const struct bytes turns = value_map_part(page, BYTES_LITERAL("turns"));
+    struct value_cursor cursor = value_cursor_of(turns);
+    struct value_head head;
+    if (value_next(&cursor, &head) != PAWL_OK || head.kind != VALUE_ARRAY)
+        return false;
+
+    struct bytes kept = {cursor.at, 0}, turn;
+    uint64_t whole_size = 0;
+    uint32_t count = 0;
+    for (; count < head.count && value_take(&cursor, &turn) == PAWL_OK; count++) {
+        whole_size += value_whole_size(turn);
+        if (count > 0 && whole_size > LARGE_VALUE_BYTES_MAX)
+            break;
+        kept.size += turn.size;
+    }
+
+    struct buffer shorter = {0};
+    const size_t begin = (size_t)(turns.data - page.data), end = begin + turns.size;
+    buffer_append(&shorter, page.data, begin);
+    pack_array(&shorter, count);
+    buffer_append(&shorter, kept.data, kept.size);
+    buffer_append(&shorter, page.data + end, page.size - end);
+    const struct bytes copy = arena_take(&answer->texts, &shorter);
+    if (copy.data != NULL)
+        answer->value = copy;
+    return false;
+}
+
 enum pawl_error pawl_remote_turns(struct pawl *pawl, const struct pawl_remote_turns *turns,
                                   struct pawl_answer **answer_out, struct pawl_diag *diag)
 {
@@ -214,8 +243,10 @@ enum pawl_error pawl_remote_turns(struct pawl *pawl, const struct pawl_remote_tu
         return diag_fail(diag, PAWL_E_INVALID, "invalid run ID \"%s\"; expected a UUID",
                          given.run != NULL ? given.run : "");
 
-    const struct question question = {
-        .kind = REQUEST_TURNS, .message = &message, .timeout_ms = pawl->timeout_ms};
+    const struct question question = {.kind = REQUEST_TURNS,
+                                      .message = &message,
+                                      .follow_up = page_shorten,
+                                      .timeout_ms = pawl->timeout_ms};
     return question_wait(pawl, &question, answer_out, diag);
 }
 

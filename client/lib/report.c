@@ -3,6 +3,7 @@
 #include "client/lib/options.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
+#include "proto/messages/remote_messages.h"
 #include "proto/text/callback_token.h"
 #include "proto/text/json.h"
 
@@ -67,4 +68,19 @@ enum pawl_error report_fault_read(const struct pawl_problem *given, struct arena
         .is_retryable = problem.is_retryable && !problem.is_final,
     };
     return PAWL_OK;
+}
+
+enum pawl_error report_output_reject(struct msg_report *report, const char *cause,
+                                     struct arena *arena, struct pawl_diag *diag)
+{
+    struct pawl_diag detail;
+    (void)diag_fail(&detail, PAWL_E_INVALID, REPORT_OUTPUT_REJECTED "%s", cause);
+    const struct pawl_problem problem = {.size = sizeof problem,
+                                         .title = REPORT_UNDELIVERABLE,
+                                         .detail = detail.text,
+                                         .is_final = true,
+                                         .effect = PAWL_EFFECT_DONE};
+    report->outcome = REPORT_FAILED;
+    report->output = report->turn = report->doubt = bytes_of(NULL, 0);
+    return report_fault_read(&problem, arena, &report->fault, diag);
 }

@@ -80,6 +80,14 @@ enum pawl_error pawl_scope(struct pawl *parent, const struct pawl_scope *given,
 
 /* ---- calls ---- */
 
+void user_call_free(struct user_call *call)
+{
+    buffer_done(&call->call.body);
+    parcel_done(&call->call.parcel);
+    free(call->restoration);
+    free(call);
+}
+
 static bool is_cancelled(const struct user_call *call)
 {
     return call->epoch != atomic_load(&call->scope->scope.epoch);
@@ -91,8 +99,10 @@ static void user_call_run(struct pawl *root, struct submission *submission)
     LIST_APPEND(&call->scope->scope.calls, call, link);
     if (is_cancelled(call))
         call_end(root, &call->call, PAWL_E_CANCELLED);
-    else
+    else if (call->restoration == NULL)
         call_run(root, submission);
+    else if (!root->transfers.hooks->download_for_call(root, call, call->restoration))
+        call_end(root, &call->call, PAWL_E_NO_MEMORY);
 }
 
 static void call_back(const struct user_call *call, struct pawl_answer *answer)
@@ -126,26 +136,41 @@ static void answer_convert(const struct user_call *call, struct pawl_answer *ans
         answer->value = buffer_bytes(converted);
 }
 
+/* Returns false if the call has to wait for the large members of its answer. */
+static bool answer_prepare(struct pawl *root, struct user_call *call, struct pawl_answer *answer,
+                           struct buffer *converted)
+{
+    if (call->is_restored && answer->error == PAWL_OK)
+        return true;
+    if (!root->is_raw)
+        answer_convert(call, answer, converted);
+    return call->scope->scope.relay.handles == HANDLES_KEPT || !value_has_handle(answer->value) ||
+           !root->transfers.hooks->download_for_answer(root, call, answer);
+}
+
 static void user_call_answered(struct pawl *root, struct call *answered, struct pawl_answer *answer)
 {
     const struct bytes none = {NULL, 0};
     struct user_call *call = (struct user_call *)answered;
     struct pawl *pawl = call->scope;
     LIST_REMOVE(&pawl->scope.calls, call, link);
-    if (call->follow_up != NULL && call->follow_up(call, answer)) {
+    if (call->follow_up != NULL && !call->is_restored && call->follow_up(call, answer)) {
         if (handle_submit(root, &call->call.submission))
             return;
         answer_set(answer, PAWL_E_CANCELLED, none, none, 0);
     }
-    atomic_fetch_sub(&pawl->scope.pending_count, 1);
     struct buffer converted = {.limit = SIZE_MAX / 2};
-    if (call->answered != NULL && !root->is_raw)
-        answer_convert(call, answer, &converted);
+    if (call->answered != NULL && !answer_prepare(root, call, answer, &converted)) {
+        LIST_APPEND(&pawl->scope.calls, call, link);
+        buffer_done(&converted);
+        return;
+    }
+
+    atomic_fetch_sub(&pawl->scope.pending_count, 1);
     if (call->answered != NULL)
         call_back(call, answer);
     buffer_done(&converted);
-    buffer_done(&call->call.body);
-    free(call);
+    user_call_free(call);
     scope_release(pawl);
 }
 
@@ -153,7 +178,8 @@ bool scope_submit(struct pawl *pawl, struct user_call *call)
 {
     call->call.submission.run = user_call_run;
     call->call.answered = user_call_answered;
-    call->call.keeps_body = call->follow_up != NULL;
+    call->call.keeps_body = call->follow_up != NULL || call->call.parcel.count > 0 ||
+                            call->call.request.kind == REQUEST_RESULT;
     call->scope = pawl;
     atomic_fetch_add(&pawl->scope.pending_count, 1);
     call->epoch = atomic_load(&pawl->scope.epoch);
@@ -167,14 +193,23 @@ bool scope_submit(struct pawl *pawl, struct user_call *call)
 
 /* ---- cancelling ---- */
 
+static bool call_cancel(struct pawl *root, struct call *call)
+{
+    if (call->transfer != NULL) {
+        root->transfers.hooks->cancel(call->transfer);
+        return true;
+    }
+    const struct client_input input = {.kind = CLIENT_IN_CANCEL, .token = (uintptr_t)call};
+    return handle_step(root, input) == PAWL_OK;
+}
+
 static void cancel_run(struct pawl *root, struct submission *submission)
 {
     struct pawl *pawl = (struct pawl *)((char *)submission - offsetof(struct pawl, scope.cancel));
     atomic_store(&pawl->scope.is_cancel_queued, false);
     /* A step may answer other calls too, so the search restarts after each. */
     for (struct user_call *call = pawl->scope.calls.first; call != NULL;) {
-        const struct client_input input = {.kind = CLIENT_IN_CANCEL, .token = (uintptr_t)call};
-        const bool is_ended = is_cancelled(call) && handle_step(root, input) == PAWL_OK;
+        const bool is_ended = is_cancelled(call) && call_cancel(root, &call->call);
         call = is_ended ? pawl->scope.calls.first : call->link.next;
     }
     scope_release(pawl);

@@ -23,14 +23,17 @@ struct user_call {
     bool is_blocking;         /* its callback wakes a thread, also after the scope is closed */
     call_follow_up follow_up; /* may be NULL */
     uint32_t follow_up_timeout_ms;
-    enum api_schema schema; /* of a successful answer */
-    pawl_answered answered; /* may be NULL */
+    struct restoration *restoration; /* instead of a request; NULL: none */
+    bool is_restored;                /* its answer is that of a download */
+    enum api_schema schema;          /* of a successful answer */
+    pawl_answered answered;          /* may be NULL */
     void *user;
 };
 
 /* Submits a call whose request, body and callback are set. After success the library frees it.
  * Returns false if the root is closing. */
 MUST_USE bool scope_submit(struct pawl *scope, struct user_call *call);
+void user_call_free(struct user_call *call);
 /* Implements pawl_close for a scope that is not a root. */
 void scope_close(struct pawl *scope);
 /* Initializes the scope and the mutex of a zeroed struct pawl, with one reference. */

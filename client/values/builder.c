@@ -6,7 +6,9 @@
 #include <stdlib.h>
 
 #include "proto/base/utf8.h"
+#include "proto/large/lift.h"
 #include "proto/text/json.h"
+#include "proto/text/json_large.h"
 #include "proto/value/value_builder.h"
 
 enum builder_state {
@@ -27,8 +29,11 @@ struct pawl_builder {
 struct pawl_builder *pawl_builder_new(void)
 {
     struct pawl_builder *builder = calloc(1, sizeof *builder);
-    if (builder != NULL)
-        value_builder_init(&builder->nesting, &builder->value, NULL, NULL);
+    if (builder == NULL)
+        return NULL;
+
+    builder->value.limit = builder->json.limit = LARGE_BUFFER_BYTES_MAX;
+    value_builder_init(&builder->nesting, &builder->value, NULL, &value_limits_large);
     return builder;
 }
 
@@ -236,7 +241,8 @@ void pawl_put_json(struct pawl_builder *builder, const char *key, const char *js
 
     struct pawl_diag why = {.line = 0};
     const enum pawl_error error =
-        json_read(bytes_string(json != NULL ? json : "null"), NULL, &builder->value, &why);
+        json_read_large(bytes_string(json != NULL ? json : "null"), &value_limits_large, false,
+                        &builder->value, &why);
     if (error != PAWL_OK)
         (void)reject(builder, error, key, why.text);
 }
@@ -278,7 +284,8 @@ enum pawl_error pawl_builder_json(struct pawl_builder *builder, const char **jso
 {
     struct bytes value = {NULL, 0};
     TRY(builder_finish(builder, &value, diag));
-    TRY(value_check(value, NULL, diag)); /* pawl_put_json has checked its parts only one by one */
+    /* pawl_put_json has checked its parts only one by one. */
+    TRY(value_check(value, &value_limits_large, diag));
 
     if (builder->json.size == 0) {
         json_write(value, JSON_COMPACT, &builder->json);

@@ -1,5 +1,6 @@
 #include "client/values/reader.h"
 
+#include "proto/large/lift.h"
 #include "proto/text/json.h"
 
 void path_reader_done(struct path_reader *reader)
@@ -62,6 +63,7 @@ void path_part_find(struct path_reader *reader, const char *path, va_list *place
 static enum pawl_error string_keep(const struct path_part *part, struct bytes text,
                                    const char **text_out)
 {
+    part->reader->strings.limit = LARGE_BUFFER_BYTES_MAX;
     const char *copy = text.data != NULL ? arena_string(&part->reader->strings, text) : NULL;
     if (copy == NULL)
         return diag_fail(first_error(part->reader, PAWL_E_NO_MEMORY), PAWL_E_NO_MEMORY,
@@ -149,7 +151,7 @@ enum pawl_error path_part_json(const struct path_part *part, const char **json_o
     if (part->match.rest.size == 0 || value_take(&cursor, &value) != PAWL_OK)
         return type_reject(part, "a value");
 
-    struct buffer json = {0};
+    struct buffer json = {.limit = LARGE_BUFFER_BYTES_MAX};
     json_write(value, JSON_COMPACT, &json);
     const enum pawl_error error =
         string_keep(part, json.is_failed ? bytes_of(NULL, 0) : buffer_bytes(&json), json_out);

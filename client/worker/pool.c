@@ -1,5 +1,6 @@
 /* A step that waits for a thread begins only while the session has its lease, was not withdrawn,
- * and its time is not up. Otherwise it is given back, which spends no attempt.
+ * and its time is not up. Otherwise it is given back, which spends no attempt. The same holds for a
+ * step that waits for the large members of its input.
  */
 #include <errno.h>
 #include <signal.h>
@@ -7,18 +8,31 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "client/large/download.h"
+#include "client/threads/signals.h"
 #include "client/worker/pool.h"
 #include "client/worker/shares.h"
-#include "client/worker/signals.h"
 #include "wire/deadline.h"
 
 enum { LAPSED_MS = 100 }; /* until the leader is asked for the lease once more */
 
 /* The queue; the worker's mutex is held. */
 
+static bool fetching_remove(struct pawl_worker *worker, struct pawl_task *task)
+{
+    if (!task->is_fetching)
+        return false;
+    LIST_REMOVE(&worker->fetching, task, waiting_link);
+    task->is_fetching = false;
+    return true;
+}
+
 /* False: it is not there, a thread has it. */
 static bool queue_remove(struct pawl_worker *worker, struct pawl_task *task)
 {
+    if (fetching_remove(worker, task))
+        return true;
+
     const struct pawl_task *at = worker->waiting.first;
     while (at != NULL && at != task)
         at = at->waiting_link.next;
@@ -74,14 +88,13 @@ static void run_here(const struct pawl *pawl, struct pawl_task *task)
         task_handle(task);
 }
 
-/* Run it here, or let it wait for a thread or for the lease, or give it back. */
-static void task_enter(struct pawl *pawl, struct pawl_worker *worker, struct pawl_task *task)
+/* Run it here, or let it wait for a thread or for the lease, or give it back. The caller holds the
+ * worker's mutex, which this releases. */
+static void task_admit(struct pawl *pawl, struct pawl_worker *worker, struct pawl_task *task)
 {
-    pthread_mutex_lock(&worker->mutex);
     const bool is_refused = worker->is_stopping;
     const bool is_run_here =
         worker->is_inline && worker->waiting.first == NULL && may_begin_here(pawl);
-    task_open(task);
     if (!is_refused && !is_run_here)
         LIST_APPEND(&worker->waiting, task, waiting_link);
     pthread_mutex_unlock(&worker->mutex);
@@ -95,6 +108,91 @@ static void task_enter(struct pawl *pawl, struct pawl_worker *worker, struct paw
         pthread_cond_signal(&worker->work);
 }
 
+static void share_assign(const struct pawl_worker *worker, struct pawl_task *task)
+{
+    if (worker->shares.share_of != NULL)
+        task->share = worker->shares.share_of(task, worker->shares.user);
+}
+
+static void task_enter(struct pawl *pawl, struct pawl_worker *worker, struct pawl_task *task)
+{
+    share_assign(worker, task);
+    pthread_mutex_lock(&worker->mutex);
+    task_open(task);
+    task_admit(pawl, worker, task);
+}
+
+/* Inputs with large members */
+
+static bool is_fetching(struct pawl_task *task)
+{
+    pthread_mutex_lock(&task->worker->mutex);
+    const bool is_so = task->is_fetching;
+    pthread_mutex_unlock(&task->worker->mutex);
+    return is_so;
+}
+
+/* The task stays in its list until it is admitted, so that a stop never hands it over. */
+static void input_fetched(struct pawl *pawl, void *user, struct pawl_answer *outcome)
+{
+    struct pawl_task *task = user;
+    struct pawl_worker *worker = task->worker;
+    if (outcome->error == PAWL_OK && is_fetching(task)) {
+        task->restored = outcome->kept;
+        outcome->kept = (struct buffer){0};
+        task->handout.input = buffer_bytes(&task->restored);
+        task->arrived_ms = pawl->now_ms = handle_now_ms();
+        share_assign(worker, task);
+    }
+
+    pthread_mutex_lock(&worker->mutex);
+    const bool is_wanted = fetching_remove(worker, task);
+    if (is_wanted && outcome->error == PAWL_OK) {
+        task_admit(pawl, worker, task);
+        return;
+    }
+    pthread_mutex_unlock(&worker->mutex);
+    if (!is_wanted)
+        return;
+
+    if (outcome->error == PAWL_E_STALE || outcome->error == PAWL_E_CANCELLED)
+        task_return(task);
+    else
+        task_fail_unfetched(task, outcome);
+}
+
+static void fetch_release(void *task)
+{
+    task_release(task);
+}
+
+static void task_fetch(struct pawl *pawl, struct pawl_worker *worker, struct pawl_task *task)
+{
+    const struct restoration restoration = {.value = task->handout.input,
+                                            .namespace_name = task->handout.namespace_name,
+                                            .is_of_step = true,
+                                            .fence = task->handout.fence};
+    const struct download_order order = {.restoration = &restoration,
+                                         .is_unwanted = &task->is_ended,
+                                         .done = input_fetched,
+                                         .release = fetch_release,
+                                         .user = task};
+    task_hold(task);
+    const bool is_started = download_start(pawl, &order) != NULL;
+    if (!is_started)
+        task_release(task);
+
+    pthread_mutex_lock(&worker->mutex);
+    const bool is_wanted = is_started && !worker->is_stopping;
+    task_open(task);
+    task->is_fetching = is_wanted;
+    if (is_wanted)
+        LIST_APPEND(&worker->fetching, task, waiting_link);
+    pthread_mutex_unlock(&worker->mutex);
+    if (!is_wanted)
+        task_return(task);
+}
+
 void pool_take(struct pawl *pawl, const struct client_output *output)
 {
     const struct msg_handout *handout = &output->handout;
@@ -104,10 +202,11 @@ void pool_take(struct pawl *pawl, const struct client_output *output)
     if (task != NULL) {
         task->late_at_ms = output->late_at_ms;
         task->arrived_ms = pawl->now_ms;
-        if (worker->shares.share_of != NULL)
-            task->share = worker->shares.share_of(task, worker->shares.user);
         worker_hold(worker); /* the task's */
-        task_enter(pawl, worker, task);
+        if (value_has_handle(handout->input))
+            task_fetch(pawl, worker, task);
+        else
+            task_enter(pawl, worker, task);
     } else {
         handout_drop(pawl, handout);
     }
@@ -170,6 +269,9 @@ void pool_forget_returned(struct pawl *pawl, struct pawl_worker *worker)
 void pool_stop(struct pawl_worker *worker)
 {
     pthread_mutex_lock(&worker->mutex);
+    for (struct pawl_task *at;
+         (at = worker->fetching.first) != NULL && fetching_remove(worker, at);)
+        LIST_APPEND(&worker->waiting, at, waiting_link);
     struct pawl_task *task = worker->waiting.first;
     worker->waiting.first = worker->waiting.last = NULL;
     worker->is_stopping = true;

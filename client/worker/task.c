@@ -9,6 +9,7 @@
 #include "client/worker/task.h"
 #include "proto/messages/remote_messages.h"
 #include "proto/text/json.h"
+#include "proto/text/json_large.h"
 
 static void report_answered(struct pawl *pawl, struct call *call, struct pawl_answer *answer);
 
@@ -110,7 +111,10 @@ void task_release(struct pawl_task *task)
         free(task->progress);
     if (task->values != NULL)
         values_free(task->values);
+    if (task->restored.data != NULL)
+        buffer_done(&task->restored);
     buffer_done(&task->report.body);
+    parcel_done(&task->report.parcel);
     free(atomic_load(&task->refusal));
     worker_release(task->worker);
     free(task);
@@ -193,8 +197,9 @@ static enum pawl_error report_submit(struct pawl_task *task)
     return PAWL_E_CLOSED;
 }
 
-static enum pawl_error task_end(struct pawl_task *task, const struct msg_report *report,
-                                struct pawl_diag *diag)
+/* Takes the parcel, which may be NULL, unless the task does not end. */
+static enum pawl_error task_end_with(struct pawl_task *task, const struct msg_report *report,
+                                     struct parcel *parcel, struct pawl_diag *diag)
 {
     struct buffer body = {0};
     codec_encode(&schema_report, report, &body);
@@ -207,8 +212,19 @@ static enum pawl_error task_end(struct pawl_task *task, const struct msg_report 
         return diag_fail(diag, PAWL_E_CONFLICT, "the task is already finished");
     }
     task->report.body = body;
+    if (parcel != NULL && parcel->count > 0) {
+        task->report.parcel = *parcel;
+        task->report.keeps_body = true;
+        *parcel = (struct parcel){0};
+    }
     enum pawl_error error = report_submit(task);
     return error == PAWL_OK ? error : diag_fail(diag, error, "the handle is closed");
+}
+
+static enum pawl_error task_end(struct pawl_task *task, const struct msg_report *report,
+                                struct pawl_diag *diag)
+{
+    return task_end_with(task, report, NULL, diag);
 }
 
 static struct msg_report report_of(const struct pawl_task *task, enum report_outcome outcome)
@@ -252,6 +268,19 @@ static enum pawl_error output_refuse(struct pawl_task *task, enum pawl_error err
     return error;
 }
 
+static enum pawl_error output_report(struct pawl_task *task, struct bytes output,
+                                     struct pawl_diag *diag)
+{
+    struct lifting lifting = {.namespace_name = task->handout.namespace_name};
+    struct msg_report report = report_of(task, REPORT_COMPLETED);
+    report.output = output;
+    enum pawl_error error = lifting_take(&lifting, &report.output, diag);
+    error = error == PAWL_OK ? task_end_with(task, &report, &lifting.parcel, diag)
+                             : output_refuse(task, error, diag);
+    lifting_done(&lifting);
+    return error;
+}
+
 enum pawl_error pawl_task_complete_msgpack(struct pawl_task *task, const void *output, size_t size,
                                            struct pawl_diag *diag)
 {
@@ -259,11 +288,8 @@ enum pawl_error pawl_task_complete_msgpack(struct pawl_task *task, const void *o
         return task_fail_stopped(task, diag);
 
     struct pawl_diag own;
-    struct msg_report report = report_of(task, REPORT_COMPLETED);
-    report.output = size == 0 ? value_null : bytes_of(output, size);
-    diag = diag != NULL ? diag : &own;
-    const enum pawl_error error = value_check(report.output, NULL, diag);
-    return error == PAWL_OK ? task_end(task, &report, diag) : output_refuse(task, error, diag);
+    return output_report(task, size == 0 ? value_null : bytes_of(output, size),
+                         diag != NULL ? diag : &own);
 }
 
 enum pawl_error pawl_task_complete_json(struct pawl_task *task, const char *output,
@@ -276,9 +302,11 @@ enum pawl_error pawl_task_complete_json(struct pawl_task *task, const char *outp
     struct buffer value = {0};
     struct msg_report report = report_of(task, REPORT_COMPLETED);
     diag = diag != NULL ? diag : &own;
-    enum pawl_error error =
-        json_read(bytes_string(output != NULL ? output : "null"), NULL, &value, diag);
-    if (error == PAWL_OK) {
+    enum pawl_error error = json_read_large(bytes_string(output != NULL ? output : "null"),
+                                            &value_limits_large, false, &value, diag);
+    if (error == PAWL_OK && value.size > VALUE_BYTES_MAX) {
+        error = output_report(task, buffer_bytes(&value), diag);
+    } else if (error == PAWL_OK) {
         report.output = buffer_bytes(&value);
         error = task_end(task, &report, diag);
     } else {
@@ -337,15 +365,37 @@ enum pawl_error assignment_return(struct pawl_task *task)
     return task_end(task, &report, NULL);
 }
 
-void task_return(struct pawl_task *task)
+static void task_end_unbegun(struct pawl_task *task, const struct msg_report *report)
 {
-    const struct msg_report report = report_of(task, REPORT_RETURNED);
     atomic_store(&task->is_returned, true);
-    if (task_end(task, &report, NULL) == PAWL_E_LIMIT) { /* no memory: its lease ends it */
+    if (task_end(task, report, NULL) == PAWL_E_LIMIT) { /* no memory: its lease ends it */
         task_close(task);
         task_release(task);
     }
     task_release(task);
+}
+
+void task_return(struct pawl_task *task)
+{
+    const struct msg_report report = report_of(task, REPORT_RETURNED);
+    task_end_unbegun(task, &report);
+}
+
+void task_fail_unfetched(struct pawl_task *task, const struct pawl_answer *failure)
+{
+    struct pawl_diag detail;
+    (void)diag_fail(&detail, failure->error, "cannot fetch the input of the step: %s",
+                    failure->words);
+    const struct pawl_problem problem = {.size = sizeof problem,
+                                         .detail = detail.text,
+                                         .is_final = !pawl_error_is_retryable(failure->error),
+                                         .effect = PAWL_EFFECT_NONE};
+    struct arena texts = {0};
+    struct msg_report report = report_of(task, REPORT_FAILED);
+    if (report_fault_read(&problem, &texts, &report.fault, NULL) != PAWL_OK)
+        report = report_of(task, REPORT_RETURNED);
+    task_end_unbegun(task, &report);
+    arena_done(&texts);
 }
 
 /* The handler may have done some of its work before it read the argument. */
@@ -487,6 +537,7 @@ const char *pawl_task_input_json(struct pawl_task *task)
 {
     if (task->input_json.size == 0) {
         struct bytes input = task->handout.input;
+        task->input_json.limit = LARGE_BUFFER_BYTES_MAX;
         json_write(input.size > 0 ? input : value_null, JSON_COMPACT, &task->input_json);
         buffer_append(&task->input_json, "", 1);
     }

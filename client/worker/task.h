@@ -35,6 +35,8 @@ struct pawl_task {
     char fence[FENCE_TEXT_BYTES];
     char traceparent[TRACEPARENT_BYTES];
     const char *type, *namespace_name, *workflow_id, *idempotency_key;
+    bool is_fetching;       /* it is in that list; under the worker's mutex */
+    struct buffer restored; /* the input, if it has had large members */
     struct buffer input_json;
     struct buffer checkpoint_json;
     struct buffer warning, doubt; /* for its report, like the next */
@@ -66,6 +68,8 @@ void task_withdraw(struct pawl_task *task);
 void task_lease_lapsed(struct pawl_task *task, uint64_t silent_ms);
 /* It never began: give it back, and both references with it. */
 void task_return(struct pawl_task *task);
+/* Its input cannot be fetched, so it never began: fail it, and give both references with it. */
+void task_fail_unfetched(struct pawl_task *task, const struct pawl_answer *failure);
 /* Make call a report on it that tells of no outcome. */
 void task_report_give(const struct pawl_task *task, enum report_outcome outcome, struct call *call);
 

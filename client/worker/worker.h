@@ -38,11 +38,12 @@ struct pawl_worker {
     enum worker_state state;
     _Atomic uint32_t reference_count;
     uint32_t running_count;
-    LIST_OF(struct pawl_task) waiting; /* for a thread */
-    LIST_OF(struct pawl_task) open;    /* all of them */
-    uint32_t handover_count;           /* steps being handed over to others */
-    bool is_stopping;                  /* nothing begins any more */
-    bool is_ending;                    /* the threads */
+    LIST_OF(struct pawl_task) waiting;  /* for a thread */
+    LIST_OF(struct pawl_task) fetching; /* for the large members of their inputs */
+    LIST_OF(struct pawl_task) open;     /* all of them */
+    uint32_t handover_count;            /* steps being handed over to others */
+    bool is_stopping;                   /* nothing begins any more */
+    bool is_ending;                     /* the threads */
     bool is_leave_taken;
     struct {
         enum pawl_worker_state state;

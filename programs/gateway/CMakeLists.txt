@@ -32,7 +32,7 @@ embed(reference_pages ${language} ${guides} ${references})
 embed(cookbook_pages ${PROJECT_SOURCE_DIR}/examples/patterns/README.md)
 
 pawl_room(gateway
-  FOLDERS base openapi callers http routes workers authoring service files mcp .
+  FOLDERS base openapi callers http large routes workers bodies authoring service files mcp .
   SOURCES ${embedded}
   ROOMS files monitor tls admin authoring exec shell client tasks definition schema time regex proto
     mentions

@@ -13,6 +13,7 @@
 #include "programs/common/tls/tls.h"
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/bindings.h"
+#include "programs/gateway/bodies/large_body.h"
 #include "programs/gateway/files/file_job.h"
 #include "programs/gateway/http/bounds.h"
 #include "programs/gateway/http/server.h"
@@ -184,6 +185,7 @@ static enum pawl_error handlers_bind(struct gateway *gateway, struct pawl_diag *
 {
     struct api *api = &gateway->api;
     gateway->fallback = console_serve;
+    gateway->large_body = large_body_take;
     gateway->endpoints = arena_array(&api->arena, api->operation_count, sizeof(struct endpoint));
     if (gateway->endpoints == NULL)
         return PAWL_E_NO_MEMORY;

@@ -12,9 +12,18 @@ void output_excess_describe(struct bytes output, struct pawl_diag *description_o
     if (output.size <= VALUE_BYTES_MAX && value_check(output, NULL, description_out) != PAWL_OK)
         return;
 
-    (void)diag_fail(description_out, PAWL_E_LIMIT,
-                    "it has %zu bytes, which is more than %zu bytes; return it by reference",
+    (void)diag_fail(description_out, PAWL_E_LIMIT, "it has %zu bytes, which is more than %zu bytes",
                     output.size, VALUE_BYTES_MAX);
+}
+
+const char *command_payload_key(struct bytes command)
+{
+    if (bytes_equal(command, BYTES_LITERAL("step")) || bytes_equal(command, BYTES_LITERAL("child")))
+        return "arguments";
+    if (bytes_equal(command, BYTES_LITERAL("return")) ||
+        bytes_equal(command, BYTES_LITERAL("continue")))
+        return "value";
+    return NULL;
 }
 
 /* Returns the first command that is invalid by itself, or else the largest one. */
@@ -65,15 +74,20 @@ static void turn_excess_describe(struct bytes turn, struct bytes command, const 
 {
     const struct bytes source = label_of(command, "source"), name = label_of(command, "name");
     struct pawl_diag cause;
-    const bool has_other_excess =
-        turn.size <= VALUE_BYTES_MAX && value_check(turn, NULL, &cause) != PAWL_OK;
+    const struct value_limits any_size = {
+        .bytes_max = SIZE_MAX, .depth_max = VALUE_DEPTH_MAX, .nodes_max = UINT32_MAX};
+    const bool has_other_excess = value_check(turn, &any_size, &cause) != PAWL_OK;
+    const char *limit = command.size > LARGE_VALUE_BYTES_MAX &&
+                                command_payload_key(label_of(command, "command")) != NULL
+                            ? "the limit is 64 MiB"
+                            : "the limit is 1 MiB";
 
     (void)diag_fail(description_out, PAWL_E_LIMIT,
-                    "%.*s%s%s%.*s has %zu bytes, and %s; pass large data by reference%s",
+                    "%.*s%s%s%.*s has %zu bytes, and %s; pass less data, or a file%s",
                     (int)source.size, (const char *)source.data, source.size > 0 ? ": " : "",
                     subject_of(command), (int)name.size, (const char *)name.data,
                     command.size > 0 ? command.size : turn.size,
-                    has_other_excess ? cause.text : "the limit is 1 MiB", ending);
+                    has_other_excess ? cause.text : limit, ending);
 }
 
 static struct bytes valid_text(const struct pawl_diag *description)

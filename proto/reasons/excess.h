@@ -7,6 +7,8 @@
 
 /* Describes an output that value_check rejects. */
 void output_excess_describe(struct bytes output, struct pawl_diag *description_out);
+/* Returns the member of a function's command that can be a large value, or NULL. */
+const char *command_payload_key(struct bytes command);
 /* Appends the command `return` of a function whose output cannot be stored. */
 void undeliverable_return_pack(struct bytes cause, struct buffer *out);
 /* Returns the turn of a function if it is a valid value. If only the function's output is too

@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <stdio.h>
 
+#include "proto/large/lift.h"
 #include "proto/messages/peer_messages.h"
 
 #define ON(operation) ((uint32_t)1 << CONTROL_##operation)
@@ -96,7 +97,8 @@ static enum pawl_error option_set(const struct repair_option *option, struct byt
         break;
     }
     *(struct bytes *)member = value;
-    return value_check(value, NULL, diag);
+    /* The caller lifts the members of a large value, or else the encoder rejects it. */
+    return value_check(value, option->kind == REPAIR_VALUE ? &value_limits_large : NULL, diag);
 }
 
 enum pawl_error repair_options_set(struct msg_control *control, struct bytes map,

@@ -8,6 +8,7 @@
 #include "proto/base/text_place.h"
 #include "proto/text/json.h"
 #include "proto/text/json_build.h"
+#include "proto/text/json_large.h"
 #include "proto/text/json_plain.h"
 #include "proto/text/json_quoting.h"
 #include "proto/value/number.h"
@@ -36,6 +37,7 @@ struct reader {
     enum expect expect;
     struct json_quoting *quoting; /* may be NULL */
     bool rejects_rounding;
+    bool is_large;
 };
 
 static enum pawl_error fail_at(const struct reader *reader, size_t offset, enum pawl_error error,
@@ -444,7 +446,8 @@ static enum pawl_error text_build(struct reader reader)
     const struct bytes text = reader.text;
     struct pawl_diag *diag = reader.diag;
     const bool is_size_allowed =
-        reader.quoting != NULL && text.size <= reader.builder->limits.bytes_max;
+        reader.is_large ? text.size <= UINT32_MAX
+                        : reader.quoting != NULL && text.size <= reader.builder->limits.bytes_max;
     TRY(is_size_allowed ? text_check_encoding(text, diag) : text_check(text, diag));
     TRY(whole_read(&reader));
     return reader.at == text.size ? PAWL_OK : fail(&reader, "expected nothing more");
@@ -486,6 +489,20 @@ enum pawl_error json_read_input(struct bytes text, const struct value_limits *li
     value_builder_init(&builder, value_out, NULL, limits);
     const struct reader reader = {
         .text = text_unmarked(text), .builder = &builder, .diag = diag, .rejects_rounding = true};
+    return value_builder_finish(&builder, text_build(reader));
+}
+
+enum pawl_error json_read_large(struct bytes text, const struct value_limits *limits, bool is_input,
+                                struct buffer *value_out, struct pawl_diag *diag)
+{
+    struct value_builder builder;
+    value_out->limit = UINT32_MAX;
+    value_builder_init(&builder, value_out, NULL, limits);
+    const struct reader reader = {.text = text_unmarked(text),
+                                  .builder = &builder,
+                                  .diag = diag,
+                                  .rejects_rounding = is_input,
+                                  .is_large = true};
     return value_builder_finish(&builder, text_build(reader));
 }
 

@@ -15,6 +15,7 @@ paths:
           description: The namespace, or `-` if the path of each call starts with its own.
           schema: {type: string, pattern: '^(-|[A-Za-z0-9][A-Za-z0-9-]{0,62})$'}
           example: shop
+        - $ref: '#/components/parameters/LargeValues'
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/CallsRequest'}}}

@@ -80,6 +80,11 @@ components:
         continuation or fork of its function, even if another run has the workflow ID by now. A run
         of another workflow ID is not found. A run in the path takes precedence.
       schema: {$ref: '#/components/schemas/Uuid'}
+    LargeValues:
+      name: Pawl-Large-Values
+      in: header
+      description: The worker fetches omitted inputs. Otherwise it gets no step with a large input.
+      schema: {type: boolean}
     IdempotencyKey:
       name: Idempotency-Key
       in: header

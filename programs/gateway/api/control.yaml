@@ -57,6 +57,7 @@ paths:
     post: &skip
       <<: *control
       operationId: skipWorkflowTask
+      x-large-values: true
       summary: Skip the step, wait or compensation that blocks a workflow
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/SkipRequest'}}}
@@ -65,6 +66,7 @@ paths:
     post: &settle
       <<: *control
       operationId: settleWorkflowStep
+      x-large-values: true
       summary: State whether a step has taken effect
       description: >-
         Removes the step from `unknownSteps`, and keeps or discards its compensation. It never sends
@@ -101,6 +103,7 @@ paths:
     post: &move
       <<: *control
       operationId: moveWorkflow
+      x-large-values: true
       summary: Continue a workflow at another task
       requestBody:
         required: true
@@ -110,6 +113,7 @@ paths:
     post: &migrate
       <<: *control
       operationId: migrateWorkflow
+      x-large-values: true
       summary: Migrate a workflow to another version of its definition
       requestBody:
         required: true
@@ -119,6 +123,7 @@ paths:
     post: &fork
       <<: *control
       operationId: forkWorkflow
+      x-large-values: true
       summary: Start a new run from a step of an existing one
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/ForkRequest'}}}

@@ -51,6 +51,7 @@ paths:
       - $ref: '#/components/parameters/WorkflowId'
     post:
       operationId: signalWithStart
+      x-large-values: true
       tags: [events]
       summary: Send an event to one workflow, and start it if it is not open
       description: >-

@@ -9,14 +9,16 @@ paths:
         that are assigned to the worker and missing from `held`. A poll whose `sequence` is not
         higher than all earlier ones, or that a newer poll replaces, fails with 409 `STALE`.
       x-permission: serve
-      parameters: &parameters
+      parameters:
         - $ref: '#/components/parameters/Namespace'
-        - name: workerId
+        - &workerId
+          name: workerId
           in: path
           required: true
           description: A random UUID that the worker generates each time its process starts.
           schema: {$ref: '#/components/schemas/Uuid'}
           example: 3f0b8c52-6a1d-4c7e-9b44-0d5e2a7f1c98
+        - $ref: '#/components/parameters/LargeValues'
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/PollRequest'}}}
@@ -34,7 +36,10 @@ paths:
         The request is safe to repeat, and several can run concurrently. An output that is too large
         or cannot be stored fails its step, and does not affect the other reports.
       x-permission: serve
-      parameters: *parameters
+      x-large-values: true
+      parameters: &parameters
+        - $ref: '#/components/parameters/Namespace'
+        - *workerId
       requestBody:
         required: true
         content:
@@ -59,6 +64,24 @@ paths:
         content: {application/json: {schema: {$ref: '#/components/schemas/CheckpointRequest'}}}
       responses:
         '204': {description: The checkpoint is committed.}
+        default: *problem
+  /v1/namespaces/{namespace}/workers/{workerId}/input:
+    post:
+      operationId: readStepInput
+      tags: [workers]
+      summary: Fetch the input that a poll has omitted
+      description: >-
+        Keep polling meanwhile. The request is safe to repeat. It fails with 409 `STALE` if the
+        worker no longer holds the step.
+      x-permission: serve
+      parameters: *parameters
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/StepInputRequest'}}}
+      responses:
+        '200':
+          description: The whole input.
+          content: {application/json: {schema: {$ref: '#/components/schemas/StepInput'}}}
         default: *problem
   /v1/namespaces/{namespace}/workers/{workerId}/turns:
     post:
@@ -126,6 +149,7 @@ paths:
         Needs the permission to serve the step's type. Fails with 503 `BETWEEN_ATTEMPTS` while the
         step waits for its next attempt, and with 409 `STALE` if the run does not await the step.
       x-permission: serve
+      x-large-values: true
       parameters: &finishing
         - $ref: '#/components/parameters/Namespace'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -236,8 +260,8 @@ components:
         leaseMs: 10000
     AssignedStep:
       type: object
-      required: [fence, run, step, attempt, type, namespace, workflowId, idempotencyKey, input,
-                 deadline, timeoutMs, atMostOnce, traceparent]
+      required: [fence, run, step, attempt, type, namespace, workflowId, idempotencyKey, deadline,
+                 timeoutMs, atMostOnce, traceparent]
       properties:
         fence: {type: string, description: Identifies this assignment of the step.}
         run: {type: string, description: The run ID.}
@@ -247,7 +271,7 @@ components:
         namespace: {type: string}
         workflowId: {type: string}
         idempotencyKey: {type: string, description: The same in all attempts of the step.}
-        input: {description: The arguments of the step.}
+        input: {description: 'The arguments of the step, unless they are omitted.'}
         checkpoint: {description: The value that an earlier attempt saved last. Absent if none.}
         now:
           type: integer
@@ -273,6 +297,26 @@ components:
         atMostOnce: {type: boolean, description: The step is never started a second time.}
         traceparent: {type: string, description: The W3C trace context of the attempt.}
         baggage: {type: string, description: The W3C baggage of the run. Absent if none.}
+        inputOmitted: {type: boolean, description: The input is large; fetch it first.}
+        inputReference: {type: string, description: 'With `inputOmitted`, what fetches the input.'}
+    StepInputRequest:
+      type: object
+      additionalProperties: false
+      required: [fence, run, step, reference]
+      properties:
+        fence: {type: string, description: As in the step.}
+        run: {type: string, description: As in the step.}
+        step:
+          {type: integer, format: int64, minimum: 0, maximum: 4294967295,
+           description: As in the step.}
+        reference: {type: string, description: The `inputReference` of the step.}
+      example: {fence: 0-2-21-0, run: *run, step: 1, reference: gaRyb3dzkA==}
+    StepInput:
+      type: object
+      required: [input]
+      properties:
+        input: {description: The arguments of the step.}
+      example: {input: {rows: []}}
     ReportsRequest:
       type: object
       additionalProperties: false

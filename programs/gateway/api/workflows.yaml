@@ -7,6 +7,7 @@ paths:
       summary: Start a workflow
       description: With the `Prefer` header, the request also waits for the result.
       x-permission: start
+      x-large-values: true
       parameters:
         - $ref: '#/components/parameters/Namespace'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -273,6 +274,29 @@ paths:
   /v1/namespaces/{namespace}/runs/{run}/why:
     parameters: *run
     get: {<<: *why, operationId: explainRun}
+  /v1/namespaces/{namespace}/runs/{run}/values/{valueId}:
+    get:
+      operationId: getLargeValue
+      tags: [workflows]
+      summary: Download a large value of a run
+      description: >-
+        A workflow, its history and the event feed show a large member as `{"$large": {"type",
+        "length", "bytes", "id"}}`.
+      x-permission: read
+      parameters:
+        - $ref: '#/components/parameters/NamespaceOrAll'
+        - $ref: '#/components/parameters/Run'
+        - name: valueId
+          in: path
+          required: true
+          description: The `id` of the summary.
+          schema: {type: string, pattern: '^[0-9a-f]{64}$'}
+          example: 5d1c0b7e9a4f4c2e8b36d7a1f09e3c5b7a2d4e6f8091b3c5d7e9f1a2b4c6d8e0
+      responses:
+        '200':
+          description: The member.
+          content: {application/json: {schema: {$ref: '#/components/schemas/LargeValue'}}}
+        default: *problem
 components:
   schemas:
     StartRequest:
@@ -328,6 +352,9 @@ components:
         <<: &ids {namespace: shop, workflowId: order-17, run: 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42}
         status: completed
         output: {paid: true}
+    LargeValue:
+      description: A string, an array or an object.
+      example: [{id: 1}, {id: 2}]
     FunctionState:
       type: object
       required: [run, fresh]

@@ -14,7 +14,10 @@ void bounds_init(struct gateway *gateway)
         [RESOURCE_STATISTICS] = {.name = "statistics_queries", .limit = SHARE_LIMIT_FOR(32)},
         [RESOURCE_FILES] = {.name = "file_transfers", .limit = SHARE_LIMIT_FOR(64)},
         [RESOURCE_FOLLOW_TOKENS] = {.name = "token_connections",
-                                    .limit = gateway->config->connections_max}};
+                                    .limit = gateway->config->connections_max},
+        [RESOURCE_LARGE_VALUES] = {.name = "large_value_bytes",
+                                   .limit =
+                                       SHARE_LIMIT_FOR(LARGE_MEMORY_FACTOR * RESTORED_BYTES_MAX)}};
     shares_init(&gateway->shares, pools, RESOURCE_COUNT);
 }
 
@@ -124,6 +127,7 @@ bool bounds_response_take(struct exchange *exchange)
 
 void bounds_response_force(struct exchange *exchange)
 {
-    share_force(&exchange->response_share, exchange->request.holder, RESOURCE_RESPONSES,
+    share_force(&exchange->response_share, exchange->request.holder,
+                exchange->large.is_response ? RESOURCE_LARGE_VALUES : RESOURCE_RESPONSES,
                 response_bytes(exchange));
 }

@@ -21,6 +21,7 @@ enum resource {
     RESOURCE_STATISTICS,
     RESOURCE_FILES,
     RESOURCE_FOLLOW_TOKENS,
+    RESOURCE_LARGE_VALUES,
     RESOURCE_COUNT,
 };
 
@@ -30,7 +31,13 @@ enum {
     /* Accepted beyond the limit, so that a health check or a rejection always has a connection. */
     SURPLUS_CONNECTIONS = 256,
     FOLLOW_TOKEN_CONNECTIONS_MAX = 8,
+    /* A large value is in memory as JSON and as MessagePack, and for a moment twice as that. */
+    LARGE_MEMORY_FACTOR = 3,
 };
+
+#define LARGE_SHARE_USED                                                                           \
+    "the caller's large values in progress have used its share of the gateway's memory; retry "    \
+    "later"
 
 void bounds_init(struct gateway *gateway);
 

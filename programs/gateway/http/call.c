@@ -1,5 +1,6 @@
 #include "programs/gateway/http/call.h"
 
+#include "client/large/relay.h"
 #include "programs/gateway/http/request_id.h"
 
 void request_next_call(struct request *request, const struct call_options *options)
@@ -50,7 +51,12 @@ static enum pawl_error scope_open(struct exchange *exchange, const struct call_o
                          exchange->use.login, call->node, &exchange->node_handle, &request->diag));
         parent = exchange->node_handle;
     }
-    return pawl_scope(parent, &options, scope_out, &request->diag);
+    TRY(pawl_scope(parent, &options, scope_out, &request->diag));
+    relay_set(*scope_out,
+              &(struct relay){.handles = call->keeps_handles ? HANDLES_KEPT : HANDLES_SUMMARISED,
+                              .takes_large_values = call->takes_large_values,
+                              .parcel = &exchange->large.parcel});
+    return PAWL_OK;
 }
 
 struct pawl *request_call_begin(struct request *request, request_continuation continuation)

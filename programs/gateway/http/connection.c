@@ -123,8 +123,9 @@ void response_send(struct exchange *exchange, unsigned status)
         early_send(exchange);
         return;
     }
-    loop_timer_start(&gateway->loop, &exchange->connection->deadline,
-                     gateway->config->idle_timeout_ms);
+    if (!exchange->large.is_response) /* which only silence ends, as it does a stream */
+        loop_timer_start(&gateway->loop, &exchange->connection->deadline,
+                         gateway->config->idle_timeout_ms);
     response_queue(exchange, MHD_create_response_from_buffer(exchange->out.size, exchange->out.data,
                                                              MHD_RESPMEM_PERSISTENT));
 }

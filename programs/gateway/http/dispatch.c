@@ -17,7 +17,8 @@
 enum {
     CLIENT_CLOSED_REQUEST = 499,
     SPARE_EXCHANGES_MAX = 256,
-    SPARE_ARENA_BYTES = 4096, /* its first chunk */
+    SPARE_ARENA_BYTES = 4096,   /* its first chunk */
+    PROGRESS_BYTES = 256 << 10, /* of a large body, which restart its read timeout */
 };
 
 static void reject(struct exchange *exchange, enum pawl_error error, unsigned status,
@@ -163,10 +164,49 @@ static void client_find(struct exchange *exchange, const char *forwarded)
     exchange->client = address;
 }
 
-static void body_too_large(struct exchange *exchange)
+/* Routes the request early. A small one is routed only when it is complete. */
+static const struct operation *operation_peek(struct exchange *exchange)
 {
-    request_fail(&exchange->request, PAWL_E_LIMIT, "the body is larger than %d MiB",
-                 BODY_BYTES_MAX >> 20);
+    struct request *request = &exchange->request;
+    struct route route;
+    return route_find(&request->gateway->api, exchange->method, exchange->path, &request->arena,
+                      &route, NULL) == PAWL_OK
+               ? route.operation
+               : NULL;
+}
+
+static bool is_large_body_allowed(struct exchange *exchange)
+{
+    if (!exchange->large.is_body_allowed) {
+        const struct operation *operation = operation_peek(exchange);
+        exchange->large.is_body_allowed = operation != NULL && operation->takes_large_values;
+    }
+    return exchange->large.is_body_allowed;
+}
+
+static void body_size_check(struct exchange *exchange, uint64_t size)
+{
+    struct request *request = &exchange->request;
+    if (size <= BODY_BYTES_MAX)
+        return;
+    if (!is_large_body_allowed(exchange)) {
+        request_fail(request, PAWL_E_LIMIT, "the body is larger than %d MiB", BODY_BYTES_MAX >> 20);
+        return;
+    }
+    exchange->received.limit = LARGE_TEXT_BYTES_MAX + 1;
+    if (size <= LARGE_TEXT_BYTES_MAX)
+        return;
+
+    (void)diag_fail(&request->diag, PAWL_E_LIMIT,
+                    "the body is larger than %zu MiB, and a value can have %zu MiB; pass it as a "
+                    "file",
+                    LARGE_TEXT_BYTES_MAX >> 20, LARGE_VALUE_BYTES_MAX >> 20);
+    request_fail_with(
+        request,
+        &(struct problem){.error = PAWL_E_LIMIT,
+                          .detail = request->diag.text,
+                          .reason = REASON_WITH(&request->arena, VALUE_TOO_LARGE,
+                                                named_number("limit", LARGE_VALUE_BYTES_MAX))});
 }
 
 /* Returns the size of a bearer token that single sign-on will verify, or 0. */
@@ -176,18 +216,14 @@ static size_t jwt_size(struct request *request)
     return request->gateway->config->sso_address != NULL && field_is_jwt(token) ? token.size : 0;
 }
 
-/* Other requests are routed when they are complete, and only once. */
 static bool has_streamed_body(struct exchange *exchange)
 {
     const struct bytes path = exchange->path, end = BYTES_LITERAL("/files");
-    struct request *request = &exchange->request;
-    struct route route;
     if (path.size < end.size || memcmp(path.data + path.size - end.size, end.data, end.size) != 0)
         return false;
 
-    return route_find(&request->gateway->api, exchange->method, path, &request->arena, &route,
-                      NULL) == PAWL_OK &&
-           route.operation != NULL && route.operation->has_streamed_body;
+    const struct operation *operation = operation_peek(exchange);
+    return operation != NULL && operation->has_streamed_body;
 }
 
 void exchange_take_head(struct exchange *exchange, const char *method)
@@ -222,8 +258,8 @@ void exchange_take_head(struct exchange *exchange, const char *method)
                "Content-Type or Last-Event-ID is repeated with another value");
     else if (has_streamed_body(exchange))
         exchange->upload.is_streamed = exchange->upload.is_incomplete = true;
-    else if (head.length != NULL && strtoull(head.length, NULL, 10) > BODY_BYTES_MAX)
-        body_too_large(exchange);
+    else if (head.length != NULL)
+        body_size_check(exchange, strtoull(head.length, NULL, 10));
 }
 
 /* A request whose token is not accepted stays anonymous. It gets its error when it is complete. */
@@ -248,14 +284,49 @@ static bool sender_find(struct exchange *exchange)
     return !exchange->sender.is_waiting;
 }
 
+static void large_memory_claim(struct exchange *exchange, uint64_t size)
+{
+    struct request *request = &exchange->request;
+    if (share_take(&exchange->body_share, request->holder, RESOURCE_LARGE_VALUES,
+                   LARGE_MEMORY_FACTOR * size))
+        return;
+    if (request->holder == &request->gateway->shares.anonymous)
+        reject(exchange, PAWL_E_UNAUTHENTICATED, 0,
+               "a body of this size needs a token that the gateway has accepted; check the token, "
+               "and send a small request with it first");
+    else
+        reject(exchange, PAWL_E_BUSY, MHD_HTTP_TOO_MANY_REQUESTS, LARGE_SHARE_USED);
+}
+
+static bool is_claimed(const struct exchange *exchange, size_t size)
+{
+    const struct share_claim *claim = &exchange->body_share;
+    return (claim->pool == RESOURCE_LARGE_VALUES ? LARGE_MEMORY_FACTOR * size : size) <=
+           claim->amount;
+}
+
+/* A large body can take any time, as long as it keeps arriving. */
+static void read_timeout_renew(struct exchange *exchange, size_t size)
+{
+    struct gateway *gateway = exchange->request.gateway;
+    if (size / PROGRESS_BYTES > exchange->received.size / PROGRESS_BYTES &&
+        is_large_body_allowed(exchange))
+        loop_timer_start(&gateway->loop, &exchange->connection->deadline,
+                         gateway->config->read_timeout_ms);
+}
+
 /* A declared length is claimed whole, so that uploads cannot all stall half way. */
 static void memory_claim(struct exchange *exchange, size_t size)
 {
     struct request *request = &exchange->request;
     const char *length = request_header(request, "Content-Length");
     const uint64_t declared = length != NULL ? strtoull(length, NULL, 10) : 0;
-    if (share_take(&exchange->body_share, request->holder, RESOURCE_BODIES,
-                   declared > size ? declared : size))
+    const uint64_t bytes = declared > size ? declared : size;
+    if (bytes > BODY_BYTES_MAX) {
+        large_memory_claim(exchange, bytes);
+        return;
+    }
+    if (share_take(&exchange->body_share, request->holder, RESOURCE_BODIES, bytes))
         return;
     request_fail_with(request,
                       &(struct problem){.error = PAWL_E_BUSY,
@@ -271,12 +342,14 @@ bool exchange_take_body(struct exchange *exchange, struct bytes part)
     if (exchange->phase == PHASE_HANDLING && exchange->upload.is_streamed)
         return exchange->upload.on_part != NULL &&
                exchange->upload.on_part(&exchange->request, part);
-    if (exchange->phase == PHASE_BODY && size > BODY_BYTES_MAX)
-        body_too_large(exchange);
+    if (exchange->phase == PHASE_BODY)
+        body_size_check(exchange, size);
     if (exchange->phase == PHASE_BODY && size > SMALL_BYTES && !sender_find(exchange))
         return false;
-    if (exchange->phase == PHASE_BODY && size > SMALL_BYTES && size > exchange->body_share.amount)
+    if (exchange->phase == PHASE_BODY && size > SMALL_BYTES && !is_claimed(exchange, size))
         memory_claim(exchange, size);
+    if (exchange->phase == PHASE_BODY && size >= PROGRESS_BYTES)
+        read_timeout_renew(exchange, size);
     if (exchange->phase == PHASE_BODY)
         buffer_append(&exchange->received, part.data, part.size);
     else
@@ -291,6 +364,7 @@ void request_body_release(struct request *request)
     request->raw_body = BYTES_LITERAL("");
     buffer_done(&exchange->input.body);
     buffer_done(&exchange->received);
+    parcel_done(&exchange->large.parcel);
     share_release(&exchange->body_share);
 }
 
@@ -306,6 +380,9 @@ static void handler_run(struct request *request)
                                     .header = header_find,
                                     .user = request,
                                     .body = request->raw_body};
+    exchange->input.is_body_deferred = request->raw_body.size > VALUE_BYTES_MAX &&
+                                       request->operation->takes_large_values &&
+                                       !exchange->large.is_shrunk;
     const enum pawl_error error =
         input_read(&exchange->route, &message, &request->arena, &exchange->input, &request->diag);
     if (error != PAWL_OK) {
@@ -317,13 +394,16 @@ static void handler_run(struct request *request)
     request->media_type = exchange->input.media_type;
     if (exchange->input.body.size > 0)
         request->body = buffer_bytes(&exchange->input.body);
-    request->gateway->endpoints[request->operation->index].handler(request);
+    if (exchange->input.is_body_deferred)
+        request->gateway->large_body(request);
+    else
+        request->gateway->endpoints[request->operation->index].handler(request);
 }
 
-void request_forward(struct request *request, const struct forward *forward, struct buffer *body)
+/* Takes the buffer. Returns false after failing the request. */
+static bool body_replace(struct exchange *exchange, struct buffer *body, struct bytes parsed)
 {
-    struct exchange *exchange = exchange_of(request);
-    struct forward *kept = request_alloc(request, sizeof *kept);
+    struct request *request = &exchange->request;
     buffer_append(body, "", 1);
     buffer_done(&exchange->input.body);
     buffer_done(&exchange->received);
@@ -332,15 +412,31 @@ void request_forward(struct request *request, const struct forward *forward, str
     request->body = value_empty_map;
     if (exchange->received.is_failed || exchange->has_no_memory) {
         reject(exchange, PAWL_E_NO_MEMORY, 0, NULL);
-        return;
+        return false;
     }
+    exchange->input.parsed = parsed;
+    request->raw_body = bytes_of(exchange->received.data, exchange->received.size - 1);
+    return true;
+}
+
+void exchange_take_shrunk(struct exchange *exchange, struct buffer *text, struct bytes value)
+{
+    exchange->large.is_shrunk = true;
+    if (body_replace(exchange, text, value))
+        handler_run(&exchange->request);
+}
+
+void request_forward(struct request *request, const struct forward *forward, struct buffer *body)
+{
+    struct exchange *exchange = exchange_of(request);
+    struct forward *kept = request_alloc(request, sizeof *kept);
+    if (!body_replace(exchange, body, forward->parsed))
+        return;
     *kept = *forward;
     exchange->forward = kept;
     exchange->route = forward->route;
     exchange->query = forward->query;
-    exchange->input.parsed = forward->parsed;
     request->operation = forward->route.operation;
-    request->raw_body = bytes_of(exchange->received.data, exchange->received.size - 1);
     request->state = NULL;
     handler_run(request);
 }

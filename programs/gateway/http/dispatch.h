@@ -13,6 +13,8 @@ void exchange_take_head(struct exchange *exchange, const char *method);
 MUST_USE bool exchange_take_body(struct exchange *exchange, struct bytes part);
 /* Routes, authenticates and validates the complete request, and calls its handler. */
 void exchange_dispatch(struct exchange *exchange);
+/* Calls the handler with what is left of a large body, as text and as a value. Takes the text. */
+void exchange_take_shrunk(struct exchange *exchange, struct buffer *text, struct bytes value);
 void exchange_free(struct exchange *exchange);
 /* Frees the exchanges that were kept for later requests. */
 void exchanges_free_spare(struct gateway *gateway);

@@ -8,6 +8,7 @@
 #include "programs/gateway/http/forward.h"
 #include "programs/gateway/http/state.h"
 #include "programs/gateway/openapi/input.h"
+#include "proto/large/parcel.h"
 
 struct MHD_Connection;
 
@@ -65,6 +66,12 @@ struct exchange {
          * part again. The body waits while this is NULL. */
         bool (*on_part)(struct request *request, struct bytes part);
     } upload;
+    struct {
+        bool is_body_allowed; /* the body may exceed BODY_BYTES_MAX; known only if it does */
+        bool is_shrunk;
+        bool is_response;
+        struct parcel parcel; /* of the shrunk body */
+    } large;
     struct route route;
     struct input input;
     const struct forward *forward; /* NULL unless a handler has passed the request on */

@@ -225,6 +225,23 @@ void request_reply_bytes(struct request *request, unsigned status, const char *c
     out_send(exchange, status, content_type);
 }
 
+void reply_large_take(struct request *request, struct buffer *json)
+{
+    struct exchange *exchange = exchange_of(request);
+    if (json->is_failed)
+        request_fail_with(request, &(struct problem){.error = PAWL_E_NO_MEMORY});
+    if (!may_reply(exchange))
+        return;
+
+    buffer_done(&exchange->out);
+    exchange->out = *json;
+    *json = (struct buffer){0};
+    exchange->large.is_response = true;
+    share_force(&exchange->response_share, request->holder, RESOURCE_LARGE_VALUES,
+                exchange->out.size);
+    out_respond(exchange, MHD_HTTP_OK, "application/json");
+}
+
 void request_reply_verbatim(struct request *request, unsigned status, struct bytes value)
 {
     struct exchange *exchange = exchange_of(request);

@@ -101,6 +101,17 @@ const char *request_header(struct request *request, const char *name)
     return value;
 }
 
+bool request_wants_whole_values(struct request *request)
+{
+    return exchange_of(request)->envelope.wrapper == NULL;
+}
+
+bool request_takes_large_values(struct request *request)
+{
+    struct exchange *parent = exchange_of(request)->part.parent;
+    return request_flag(parent != NULL ? &parent->request : request, "Pawl-Large-Values");
+}
+
 uint32_t request_wait_ms(struct request *request)
 {
     const uint32_t seconds = field_wait_s(request_header(request, "Prefer"));

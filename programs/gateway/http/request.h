@@ -30,8 +30,10 @@ struct request {
     struct bytes raw_body;       /* as received, followed by a NUL */
     const char *media_type;      /* of the body, in lower case, without parameters; "" if none */
     bool has_taken_effect;       /* set by the handler: any later problem is `accepted` */
-    void *state;                 /* for the handler */
-    struct pawl_diag diag;       /* for the handler and REQUEST_CALL */
+    /* For each report of a shrunk body, why its output became null, or NULL; may be NULL. */
+    const char *const *output_errors;
+    void *state;           /* for the handler */
+    struct pawl_diag diag; /* for the handler and REQUEST_CALL */
 };
 
 typedef void (*request_handler)(struct request *request);
@@ -50,6 +52,10 @@ bool request_flag(struct request *request, const char *name);
 const char *request_header(struct request *request, const char *name);
 void request_each_header(struct request *request,
                          void (*each)(void *user, const char *name, const char *value), void *user);
+/* Returns whether the reply can have whole large values. That of a tool has summaries. */
+bool request_wants_whole_values(struct request *request);
+/* Returns whether the worker can fetch an omitted input. */
+bool request_takes_large_values(struct request *request);
 /* Returns the time of `Prefer: wait`, at most WAIT_S_MAX; 0 without one. */
 uint32_t request_wait_ms(struct request *request);
 
@@ -147,6 +153,8 @@ struct call_options {
     const char *node;           /* "host:port" of the node to ask; never text from the client */
     const char *request_id;     /* instead of the derived one; the alias stays */
     uint64_t id_time_ms;        /* of a timed idempotency key; the request ID starts with it */
+    bool keeps_handles;         /* the answer has them instead of summaries; see large_reply.h */
+    bool takes_large_values;    /* of a poll */
     /* Marks a long poll. When the gateway drains, the call is cancelled and this function runs
      * instead of the continuation. Other calls are awaited. */
     request_handler on_drain;

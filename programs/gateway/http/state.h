@@ -41,6 +41,7 @@ struct gateway {
     struct buffer published;    /* the document as JSON, once it has been requested */
     struct endpoint *endpoints; /* by the index of the operation */
     request_handler fallback;   /* for paths outside /v1 that have no operation */
+    request_handler large_body; /* shrinks a body before its handler sees it */
     struct callers callers;
     struct metrics metrics;
     struct readiness readiness;

@@ -8,7 +8,7 @@
 #include "proto/base/suggestion.h"
 #include "proto/base/utf8.h"
 #include "proto/text/json.h"
-#include "proto/text/json_quoting.h"
+#include "proto/text/json_large.h"
 
 enum { NOT_ACCEPTABLE = 406, UNSUPPORTED_MEDIA_TYPE = 415 };
 
@@ -170,22 +170,29 @@ static bool has_input(struct bytes body)
     return value_map_part(arguments.size > 0 ? arguments : body, BYTES_LITERAL("input")).size > 0;
 }
 
+enum pawl_error input_json_read_within(struct bytes text, const struct value_limits *limits,
+                                       struct input *input, struct pawl_diag *diag)
+{
+    struct pawl_diag why = {0};
+    const enum pawl_error error = json_read_large(text, limits, true, &input->body, &why);
+    if (error == PAWL_OK)
+        return PAWL_OK;
+
+    /* A long number elsewhere, as in a result, reports what has happened already. */
+    if (error == PAWL_E_INVALID &&
+        json_read_large(text, limits, false, &input->body, NULL) == PAWL_OK &&
+        !has_input(buffer_bytes(&input->body)))
+        return PAWL_OK;
+    return diag_fail(diag, error, "cannot read the JSON body at line %d, column %d: %s", why.line,
+                     why.column, why.text);
+}
+
 enum pawl_error input_json_read(struct bytes text, struct input *input, struct pawl_diag *diag)
 {
     /* A number can be larger as a value than as text. */
     static const struct value_limits limits = {
         .bytes_max = 3 * BODY_BYTES_MAX, .depth_max = BODY_DEPTH_MAX, .nodes_max = BODY_NODES_MAX};
-    struct pawl_diag why = {0};
-    const enum pawl_error error = json_read_input(text, &limits, &input->body, &why);
-    if (error == PAWL_OK)
-        return PAWL_OK;
-
-    /* A long number elsewhere, as in a result, reports what has happened already. */
-    if (error == PAWL_E_INVALID && json_read(text, &limits, &input->body, NULL) == PAWL_OK &&
-        !has_input(buffer_bytes(&input->body)))
-        return PAWL_OK;
-    return diag_fail(diag, error, "cannot read the JSON body at line %d, column %d: %s", why.line,
-                     why.column, why.text);
+    return input_json_read_within(text, &limits, input, diag);
 }
 
 /* Returns whether Content-Encoding lists anything but identity. */
@@ -218,7 +225,7 @@ static enum pawl_error body_read(const struct operation *operation, const struct
     const struct content *content = content_find(operation, input->media_type);
     if (content == NULL)
         return media_type_reject(operation, input, diag);
-    if (content->is_raw)
+    if (content->is_raw || input->is_body_deferred)
         return PAWL_OK;
     if (input->parsed.size > 0)
         pack_value(&input->body, input->parsed);

@@ -178,6 +178,8 @@ static enum pawl_error operation_compile(struct shape_compiler *compiler,
     operation->has_open_query = value_map_is_true(operation->source, BYTES_LITERAL("x-open-query"));
     operation->has_streamed_body =
         value_map_is_true(operation->source, BYTES_LITERAL("x-streamed-body"));
+    operation->takes_large_values =
+        value_map_is_true(operation->source, BYTES_LITERAL("x-large-values"));
     TRY(parameters_compile(compiler, path->value, operation));
     TRY(segments_compile(compiler, operation));
     TRY(document_resolve(&compiler->resolver, member_of(operation->source, "requestBody"), &body,

@@ -39,8 +39,9 @@ struct operation {
     struct bytes source;
     struct bytes tag; /* the first one */
     bool is_public;
-    bool has_open_query;    /* x-open-query: unknown query parameters are ignored */
-    bool has_streamed_body; /* x-streamed-body: the handler takes the body while it arrives */
+    bool has_open_query;     /* x-open-query: unknown query parameters are ignored */
+    bool has_streamed_body;  /* x-streamed-body: the handler takes the body while it arrives */
+    bool takes_large_values; /* x-large-values: see bodies/shrink.h */
     struct bytes segments[PATH_SEGMENTS_MAX]; /* data is NULL for a parameter */
     uint32_t segment_count;
     const struct parameter *parameters;

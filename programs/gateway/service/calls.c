@@ -49,6 +49,7 @@ static void request_ended(struct request *request)
 static void lines_sent(struct request *request)
 {
     loop_timer_stop(request->loop, &exchange_of(request)->connection->deadline);
+    exchange_of(request)->large.is_response = false;
     calls_free(request->state, true);
 }
 
@@ -77,10 +78,14 @@ static void call_answered(struct request *request)
     struct timer *deadline = &parent->connection->deadline;
     if (parent->phase != PHASE_STREAMING)
         return;
+    parent->large.is_response |= call->large.is_response;
+    parent->out.limit = LARGE_BUFFER_BYTES_MAX;
     line_write(call, &parent->out);
     buffer_done(&call->out);
     share_release(&call->response_share);
-    if (!deadline->is_active)
+    if (parent->large.is_response) /* only silence ends it */
+        loop_timer_stop(request->loop, deadline);
+    else if (!deadline->is_active)
         loop_timer_start(request->loop, deadline, request->gateway->config->idle_timeout_ms);
     if (++calls->answered_count == calls->count)
         stream_end(parent, true);

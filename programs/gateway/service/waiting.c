@@ -5,6 +5,7 @@
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/base/members.h"
 #include "programs/gateway/http/request_id.h"
+#include "programs/gateway/large/large_reply.h"
 
 #include "programs/gateway/service/handlers.def"
 #include "proto/reasons/reasons.h"
@@ -76,6 +77,8 @@ static void result_reply(struct request *request, struct bytes result)
 {
     if (has_failed(result))
         failure_reply(request, result);
+    else if (value_has_handle(result))
+        large_reply_result(request, result);
     else
         request_reply(request, text_is(status_of(result), "completed") ? OK : ACCEPTED, result);
 }
@@ -101,27 +104,28 @@ static void result_waited(struct request *request, struct pawl_answer *answer)
     result_answered(request, answer);
 }
 
-static void result_ask(struct request *request, uint32_t wait_ms)
+static void result_ask(struct request *request, uint32_t wait_ms, request_handler on_drain)
 {
     const struct pawl_target target = {.size = sizeof target,
                                        .workflow_id = request_text(request, "workflowId"),
                                        .run = request_text(request, "run"),
                                        .is_patient = request_flag(request, "waitThroughIncidents")};
+    request_next_call(request,
+                      &(struct call_options){.on_drain = on_drain,
+                                             .keeps_handles = request_wants_whole_values(request)});
     REQUEST_CALL(request, wait_ms > 0 ? result_waited : result_answered, pawl_await, &target,
                  wait_ms);
 }
 
 static void result_ask_now(struct request *request)
 {
-    result_ask(request, 0);
+    result_ask(request, 0, NULL);
 }
 
 void service_result(struct request *request)
 {
     const uint32_t wait_ms = request_wait_ms(request);
-    if (wait_ms > 0)
-        request_next_call(request, &(struct call_options){.on_drain = result_ask_now});
-    result_ask(request, wait_ms);
+    result_ask(request, wait_ms, wait_ms > 0 ? result_ask_now : NULL);
 }
 
 static void state_answered(struct request *request, struct pawl_answer *answer)
@@ -195,6 +199,8 @@ static void started_conclude(struct request *request, struct bytes status, struc
     started_pack(request, status, result, &value);
     if (!value.is_failed && has_failed(buffer_bytes(&value)))
         failure_reply(request, buffer_bytes(&value));
+    else if (!value.is_failed && value_has_handle(buffer_bytes(&value)))
+        large_reply_result(request, buffer_bytes(&value));
     else
         request_reply_take(request, text_is(status, "completed") ? OK : ACCEPTED, &value);
     buffer_done(&value);
@@ -270,7 +276,9 @@ static void started(struct request *request, struct pawl_answer *answer)
         started_conclude(request, status, *kept);
     } else {
         request_body_release(request);
-        request_next_call(request, &(struct call_options){.on_drain = started_stop_waiting});
+        request_next_call(
+            request, &(struct call_options){.on_drain = started_stop_waiting,
+                                            .keeps_handles = request_wants_whole_values(request)});
         REQUEST_CALL(request, started_waited, pawl_await, &target, wait_ms);
     }
 }

@@ -4,8 +4,10 @@
 
 #include "programs/gateway/base/config.h"
 #include "proto/base/utf8.h"
+#include "proto/large/lift.h"
 #include "proto/reasons/excess.h"
 #include "proto/text/json.h"
+#include "proto/text/json_large.h"
 
 enum { REPORT_DEPTH = 3 /* of the members in {"reports": [{...}]} */, ESCAPE_BYTES = 6 };
 
@@ -106,7 +108,8 @@ static void output_repair(struct bytes output, size_t report, struct arena *aren
 {
     struct buffer value = {0};
     struct pawl_diag diag, detail;
-    const enum pawl_error error = json_read(output, NULL, &value, &diag);
+    const enum pawl_error error =
+        json_read_large(output, &value_limits_large, false, &value, &diag);
     buffer_done(&value);
     if (error == PAWL_OK) {
         buffer_append(&repairs->body, output.data, output.size);
@@ -122,11 +125,17 @@ static void output_repair(struct bytes output, size_t report, struct arena *aren
 static void turn_repair(struct bytes turn, struct arena *arena, struct buffer *out)
 {
     static const struct value_limits limits = {
-        .bytes_max = 3 * BODY_BYTES_MAX, .depth_max = BODY_DEPTH_MAX, .nodes_max = BODY_BYTES_MAX};
+        .bytes_max = LARGE_TEXT_BYTES_MAX, .depth_max = BODY_DEPTH_MAX, .nodes_max = UINT32_MAX};
+    /* The large values of a turn that fits these are lifted later. */
+    static const struct value_limits liftable = {.bytes_max =
+                                                     LARGE_VALUE_BYTES_MAX + BODY_BYTES_MAX,
+                                                 .depth_max = VALUE_DEPTH_MAX,
+                                                 .nodes_max = UINT32_MAX};
     struct buffer value = {0};
-    const enum pawl_error error = json_read(turn, &limits, &value, NULL);
-    const struct bytes kept =
-        error == PAWL_OK ? turn_admit(buffer_bytes(&value), arena) : value_null;
+    const enum pawl_error error = json_read_large(turn, &limits, false, &value, NULL);
+    struct bytes kept = error == PAWL_OK ? buffer_bytes(&value) : value_null;
+    if (value_check(kept, &liftable, NULL) != PAWL_OK)
+        kept = turn_admit(kept, arena);
 
     if (error == PAWL_OK && kept.data == value.data)
         buffer_append(out, turn.data, turn.size);

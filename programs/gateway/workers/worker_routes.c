@@ -4,10 +4,11 @@
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/base/members.h"
 #include "programs/gateway/http/request.h"
+#include "programs/gateway/large/large_reply.h"
+#include "programs/gateway/workers/omitted_input.h"
 #include "programs/gateway/workers/report_repair.h"
 #include "proto/base/utf8.h"
 #include "proto/messages/fence_text.h"
-#include "proto/reasons/excess.h"
 #include "proto/text/json.h"
 
 #include "programs/gateway/workers/handlers.def"
@@ -98,6 +99,22 @@ static void poll_drain(struct request *request)
     request_fail(request, PAWL_E_NOT_READY, "this gateway is stopping; poll again");
 }
 
+static void poll_answered(struct request *request, struct pawl_answer *answer)
+{
+    if (!value_has_handle(answer_value(answer))) {
+        relay_unchanged(request, answer);
+        return;
+    }
+
+    struct buffer omitted = {0};
+    inputs_omit(answer_value(answer), &omitted);
+    if (omitted.is_failed) /* the next poll gets the steps again */
+        request_fail_with(request, &(struct problem){.error = PAWL_E_NO_MEMORY});
+    else
+        request_reply_verbatim(request, 200, buffer_bytes(&omitted));
+    buffer_done(&omitted);
+}
+
 void route_poll_steps(struct request *request)
 {
     const struct bytes body = request->body;
@@ -118,8 +135,11 @@ void route_poll_steps(struct request *request)
         fail_as_diag(request, error);
         return;
     }
-    request_next_call(request, &(struct call_options){.on_drain = poll_drain});
-    REQUEST_CALL(request, relay_unchanged, pawl_remote_poll, &poll);
+    request_next_call(
+        request, &(struct call_options){.on_drain = poll_drain,
+                                        .keeps_handles = true,
+                                        .takes_large_values = request_takes_large_values(request)});
+    REQUEST_CALL(request, poll_answered, pawl_remote_poll, &poll);
 }
 
 /* ---- reports ---- */
@@ -177,11 +197,10 @@ static enum pawl_error error_read(struct request *request, struct bytes error,
 static enum pawl_error output_check(struct request *request, struct bytes output,
                                     const char **output_error)
 {
-    if (output.size == 0 || value_check(output, NULL, NULL) != PAWL_E_LIMIT)
+    struct pawl_diag cause, detail;
+    if (output.size == 0 || value_check(output, &value_limits_large, &cause) != PAWL_E_LIMIT)
         return PAWL_OK;
 
-    struct pawl_diag cause, detail;
-    output_excess_describe(output, &cause);
     (void)diag_fail(&detail, PAWL_E_LIMIT, REPORT_OUTPUT_REJECTED "%s", cause.text);
     *output_error = arena_string(&request->arena, bytes_string(detail.text));
     return *output_error != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
@@ -309,7 +328,8 @@ static enum pawl_error reports_send(struct request *request, struct report_repai
 
     request_continuation relay = relay_unchanged;
     for (size_t i = 0; members_next(&at); i++) {
-        output_errors[i] = repairs->output_errors[i];
+        const char *earlier = request->output_errors != NULL ? request->output_errors[i] : NULL;
+        output_errors[i] = earlier != NULL ? earlier : repairs->output_errors[i];
         TRY(report_read(request, at.value, &output_errors[i], &reports[i]));
         if (output_errors[i] != NULL)
             relay = relay_with_output_errors;
@@ -428,7 +448,50 @@ void route_report_progress(struct request *request)
                      request_text(request, "workerId"), steps, count);
 }
 
-/* ---- the turns of a function ---- */
+/* ---- large inputs, and the turns of a function ---- */
+
+/* The worker may read the large members of the step whose fence is in the body. */
+static enum pawl_error holder_read(struct request *request, struct restoration *source_out)
+{
+    struct pawl_fence fence;
+    TRY(fence_read(request, member_of(request->body, "fence"), &fence));
+    source_out->is_of_step = true;
+    source_out->namespace_name = bytes_string(request->namespace_name);
+    source_out->fence = (struct msg_fence){.partition = fence.partition,
+                                           .term = fence.term,
+                                           .index = fence.index,
+                                           .ordinal = fence.ordinal};
+    if (!id128_parse(bytes_string(request_text(request, "workerId")), &source_out->worker) ||
+        id128_is_none(source_out->worker))
+        return diag_fail(&request->diag, PAWL_E_INVALID, "the worker ID must be a random UUID");
+    return PAWL_OK;
+}
+
+void route_read_step_input(struct request *request)
+{
+    struct restoration source = {.json_prefix = BYTES_LITERAL("{\"input\":")};
+    struct buffer input = {0};
+    enum pawl_error error = holder_read(request, &source);
+    if (error == PAWL_OK)
+        error = input_reference_read(string_of(member_of(request->body, "reference")), &input,
+                                     &request->diag);
+
+    source.value = buffer_bytes(&input);
+    if (error == PAWL_OK)
+        large_reply(request, &source, "}");
+    else
+        fail_as_diag(request, error);
+    buffer_done(&input);
+}
+
+static void turns_answered(struct request *request, struct pawl_answer *answer)
+{
+    struct restoration source = {.value = answer_value(answer)};
+    if (value_has_handle(source.value) && holder_read(request, &source) == PAWL_OK)
+        large_reply(request, &source, "");
+    else
+        relay_unchanged(request, answer);
+}
 
 void route_read_turns(struct request *request)
 {
@@ -445,7 +508,8 @@ void route_read_turns(struct request *request)
         fail_as_diag(request, error);
         return;
     }
-    REQUEST_CALL(request, relay_unchanged, pawl_remote_turns, &turns);
+    request_next_call(request, &(struct call_options){.keeps_handles = true});
+    REQUEST_CALL(request, turns_answered, pawl_remote_turns, &turns);
 }
 
 /* ---- leave ---- */

@@ -1,6 +1,6 @@
 /* The signal mask of the threads that run the program's handlers and callbacks. */
-#ifndef PAWL_CLIENT_WORKER_SIGNALS_H
-#define PAWL_CLIENT_WORKER_SIGNALS_H
+#ifndef PAWL_CLIENT_THREADS_SIGNALS_H
+#define PAWL_CLIENT_THREADS_SIGNALS_H
 
 #include <signal.h>
 

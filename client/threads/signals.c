@@ -1,4 +1,4 @@
-#include "client/worker/signals.h"
+#include "client/threads/signals.h"
 
 #include <pthread.h>
 #include <stddef.h>
