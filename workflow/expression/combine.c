@@ -3,6 +3,7 @@
 
 #include "workflow/expression/builtins/builtin.h"
 #include "workflow/expression/data/failure.h"
+#include "workflow/expression/data/large.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/expression/data/numeric_string.h"
 #include "workflow/expression/data/operate.h"
@@ -106,7 +107,9 @@ static bool operate_sides(struct work *work, const struct node *node, struct dat
 {
     (void)input;
     const struct datum left = operands[1], right = operands[0];
-    if (!operate(work, (enum operation)node->operation, left, right, output_out))
+    if (!(node->is_in_place
+              ? operate_add_in_place(work, left, right, output_out)
+              : operate(work, (enum operation)node->operation, left, right, output_out)))
         return false;
     if (datum_is_number(left) && datum_is_number(right))
         return true;
@@ -183,6 +186,19 @@ static bool format_input(struct work *work, const struct node *node, struct datu
            text_take(&text, output_out);
 }
 
+/* The builtin has failed, which it might not have done for the member that a handle stands for. */
+static void failure_review(struct work *work, const struct node *node, struct datum input,
+                           const struct datum *arguments)
+{
+    if (work->failure != PAWL_E_EXPRESSION || node->native == value_error ||
+        node->native == value_error_with || !work_may_read(work, input))
+        return;
+
+    for (uint32_t i = 0; i < node->count; i++)
+        if (!work_may_read(work, arguments[i]))
+            return;
+}
+
 static bool call(struct work *work, const struct node *node, struct datum input,
                  const struct datum *operands, struct datum *output_out)
 {
@@ -191,6 +207,8 @@ static bool call(struct work *work, const struct node *node, struct datum input,
         arguments[i] = operands[node->count - 1 - i];
     const bool is_done =
         work_charge_elements(work, 4) && node->native(work, input, arguments, output_out);
+    if (!is_done)
+        failure_review(work, node, input, arguments);
     if (work->failed_check == DOUBT_NONE)
         return is_done;
 

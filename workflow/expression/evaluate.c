@@ -2,6 +2,7 @@
 #include <assert.h>
 
 #include "workflow/expression/data/failure.h"
+#include "workflow/expression/data/large.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/expression/data/paths.h"
 #include "workflow/expression/machine.h"
@@ -220,6 +221,7 @@ static enum turn choose_bind(struct machine *machine, const struct node *node, s
     if (machine_bind(machine, value) == NULL)
         return TURN_FAIL;
     machine->item = input;
+    machine->item.value.is_accumulator &= !value.has_owned;
     return go(machine, node->child[1]);
 }
 
@@ -229,6 +231,7 @@ static enum turn choose_fold(struct machine *machine, const struct node *node, s
     struct fold *fold = machine_alloc(machine, sizeof *fold);
     if (fold == NULL)
         return TURN_FAIL;
+    initial.value.is_accumulator &= node->is_in_place;
     *fold = (struct fold){initial, node->kind == NODE_REDUCE};
     if (fold->is_reduce) {
         struct fork *fork = machine_fork(machine, FORK_FOLD, node, input);
@@ -327,7 +330,7 @@ static enum turn evaluate_iterate(struct machine *machine, const struct node *no
     struct item container = machine->item;
     const bool is_container =
         container.value.kind == DATUM_ARRAY || container.value.kind == DATUM_OBJECT;
-    if (!is_container && node->is_optional)
+    if (!is_container && node->is_optional && datum_apparent_kind(container.value) < DATUM_ARRAY)
         return TURN_BACKTRACK;
     if (container.path == &path_broken) {
         work_fail(work, "Invalid path expression near attempt to iterate through %j",

@@ -1,6 +1,7 @@
 #include "workflow/expression/expression.h"
 
 #include "workflow/expression/data/extent.h"
+#include "workflow/expression/data/large.h"
 #include "workflow/expression/data/memo.h"
 #include "workflow/expression/data/text.h"
 #include "workflow/expression/explain.h"
@@ -47,6 +48,40 @@ static enum pawl_error report(struct work *work, const struct expression_context
                      (const char *)message.data);
 }
 
+/* Handles are never computed, so the member is in the input or in a variable. */
+static enum pawl_error report_large(struct work *work, const struct expression *expression,
+                                    const struct expression_context *context, struct datum input,
+                                    struct pawl_diag *diag)
+{
+    struct bytes path = {};
+    if (expression_reads_input(expression)) /* a variable can be the same memory */
+        path = large_path(work->arena, (struct bytes){}, input, work->looked_at);
+    for (uint32_t slot = 0; slot < EXPRESSION_SLOTS_MAX && path.data == nullptr; slot++)
+        if ((expression->slots_used >> slot & 1) != 0)
+            path = large_path(work->arena, expression_slot_name(expression, slot),
+                              datum_of_value(context->variables[slot]), work->looked_at);
+
+    if (context->large_path != nullptr)
+        *context->large_path = path;
+    return diag_fail(diag, PAWL_E_LARGE, "the expression would look inside the large member '%.*s'",
+                     (int)path.size, (const char *)path.data);
+}
+
+struct bytes value_large_path(struct bytes value, struct arena *arena)
+{
+    return large_path(arena, (struct bytes){}, datum_of_value(value), nullptr);
+}
+
+struct heavy_budget heavy_budget_of(size_t node_count)
+{
+    const size_t scale = node_count > 0 ? (node_count - 1) / DENSE_VALUE_NODES + 1 : 1;
+    const uint64_t fuel = scale * (uint64_t)HEAVY_FUEL;
+    const size_t arena_bytes = scale * HEAVY_ARENA_MAX;
+
+    return (struct heavy_budget){fuel < DENSE_FUEL_MAX ? fuel : DENSE_FUEL_MAX,
+                                 arena_bytes < DENSE_ARENA_MAX ? arena_bytes : DENSE_ARENA_MAX};
+}
+
 /* The arena may grow by so much, whatever it may hold altogether. */
 static size_t arena_limit(const struct arena *arena, size_t bytes_max)
 {
@@ -65,6 +100,7 @@ static void second_output_seek(struct machine *machine, const struct expression 
     const bool has_second = machine_has_more(machine);
     work->checked = checked;
     work->failure = PAWL_OK;
+    work->looked_at = NULL;
     if (has_second)
         suspicion_note(work, DOUBT_SECOND_OUTPUT, (struct suspicion){.node = expression->root});
 }
@@ -85,12 +121,15 @@ static inline enum pawl_error run(struct machine *machine, const struct expressi
     context->arena->limit = arena_limit(context->arena, context->arena_bytes_max);
     struct work *work = machine->work;
     work->zones = context->zones;
+    work->compares_handles = context->compares_handles;
     enum pawl_error error = PAWL_OK;
     if (!machine_run(machine, expression->root, input))
         error = report(work, context, error_out, diag);
     else if (machine->fork_count > 0 && machine->each == take_first && work->checked != 0)
         second_output_seek(machine, expression);
     context->arena->limit = limit;
+    if (error != PAWL_OK && work->looked_at != NULL)
+        error = report_large(work, expression, context, input, diag);
     *context->fuel = work->fuel;
 
     if (work->has_traced_null && context->has_traced_null != NULL)
@@ -157,6 +196,7 @@ static struct work *series_begin(struct expression_series *series, uint64_t fuel
     work->fuel = fuel;
     work->failure = PAWL_OK;
     work->limit = NULL;
+    work->looked_at = NULL;
     work->checked = 0;
     work->has_traced_null = false;
     work->suspicions = NULL;

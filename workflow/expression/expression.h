@@ -7,6 +7,8 @@
  * 3. No clock, no randomness: `now` is what the context says.
  * 4. Names are resolved at compile time: an unknown function or variable is an error of the text.
  * 5. Results are jq's, even where they are doubtful. The context can ask for a list of the doubts.
+ * 6. A large member (proto/value/handle.h) can be passed on, and has a type and a length. Whatever
+ * depends on more ends the evaluation with PAWL_E_LARGE.
  */
 #ifndef PAWL_WORKFLOW_EXPRESSION_EXPRESSION_H
 #define PAWL_WORKFLOW_EXPRESSION_EXPRESSION_H
@@ -19,6 +21,8 @@ struct expression;
 struct zone_uses;
 
 enum { EXPRESSION_SLOTS_MAX = 64 };
+
+#define PAWL_E_LARGE PAWL_E_UNSUPPORTED
 
 /* The variables an expression may name, without their `$`. Slot i of an evaluation is name[i]. */
 struct expression_names {
@@ -87,8 +91,23 @@ struct expression_context {
      * with texts in `arena`. An error may follow from a doubt, so look at this list first. A caller
      * that wants every output gets no DOUBT_SECOND_OUTPUT. NULL: nothing is checked. */
     struct doubts *doubts;
-    bool *has_traced_null; /* is set if a checked path was absent or marked; may be NULL */
+    bool *has_traced_null;    /* is set if a checked path was absent or marked; may be NULL */
+    struct bytes *large_path; /* receives the member's path with PAWL_E_LARGE; may be NULL */
+    bool compares_handles;    /* a large member equals only itself; for finding what has changed */
 };
+
+struct heavy_budget {
+    uint64_t fuel;
+    size_t arena_bytes;
+};
+
+/* Returns what a heavy evaluation may spend on operands with so many nodes. The limits grow with
+ * dense operands, so that an ordinary expression can read any value in full. */
+struct heavy_budget heavy_budget_of(size_t node_count);
+
+/* Returns the path of the first large member of a value, such as `.rows`. It has no data if there
+ * is no such member, or no memory. */
+struct bytes value_large_path(struct bytes value, struct arena *arena);
 
 /* The first output; value_null's bytes when there is none. PAWL_E_EXPRESSION: the expression
  * failed, its message is in diag and its error value in error_out (NULL: not wanted). PAWL_E_LIMIT:

@@ -73,8 +73,10 @@ static bool plain_bind(struct machine *machine, const struct node *node,
     if (binding == NULL)
         return false;
     *binding = (struct environment){.next = environment};
-    return plain_evaluate(machine, node->child[0], environment, input, &binding->value) &&
-           plain_evaluate(machine, node->child[1], binding, input, output_out);
+    if (!plain_evaluate(machine, node->child[0], environment, input, &binding->value))
+        return false;
+    input.is_accumulator &= !binding->value.has_owned;
+    return plain_evaluate(machine, node->child[1], binding, input, output_out);
 }
 
 static bool plain_array(struct machine *machine, const struct node *node,

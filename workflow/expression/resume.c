@@ -34,8 +34,16 @@ static enum turn deliver_pipe(struct machine *machine, const struct frame *frame
     return go(machine, frame->node->child[frame->place]);
 }
 
-static enum turn deliver_operand(struct machine *machine, const struct frame *frame)
+/* If the child has further outputs, each of them needs the frame's input as it is now. */
+static void input_protect(const struct machine *machine, struct frame *frame)
 {
+    if (machine->fork_count > frame->fork_count)
+        frame->item.value.is_accumulator = false;
+}
+
+static enum turn deliver_operand(struct machine *machine, struct frame *frame)
+{
+    input_protect(machine, frame);
     struct operand *operand = machine_alloc(machine, sizeof *operand);
     if (operand == NULL)
         return TURN_FAIL;
@@ -96,6 +104,9 @@ static enum turn deliver_alternative(struct machine *machine, struct frame *fram
     if (!datum_is_truthy(machine->item.value))
         return TURN_BACKTRACK;
     frame->is_met = true;
+    if (machine->fork_count ==
+        frame->fork_count) /* only its own fork is left, with nothing to do */
+        machine->fork_count--;
     return TURN_DELIVER;
 }
 
@@ -126,8 +137,10 @@ static enum turn deliver_path(struct machine *machine)
         count++;
     if (!datum_array_new(work, count, &keys) || !work_charge_elements(work, count))
         return TURN_FAIL;
-    for (keys.size = count; count > 0; path = path->parent)
+    for (keys.size = count; count > 0; path = path->parent) {
         keys.items->at[--count] = path->key;
+        keys.has_owned |= path->key.has_owned;
+    }
     keys.items->fill = keys.size;
     /* A key may be an object (of a slice), which holds numbers only. */
     keys.depth = 2;
@@ -147,6 +160,7 @@ enum turn machine_deliver(struct machine *machine)
     case FRAME_OPERAND:
         return deliver_operand(machine, frame);
     case FRAME_CHOICE:
+        input_protect(machine, frame);
         machine->environment = frame->environment;
         return machine_choose(machine, frame->node, machine->item, frame->item);
     case FRAME_TRUTH:

@@ -1,9 +1,14 @@
 #include "workflow/schema/discriminator.h"
 
+#include "workflow/expression/data/large.h"
+
 /* Sets `out` to null unless `from` is an object with the string `key`. Returns false at a limit. */
 static bool member_get(struct hold *hold, struct datum from, struct datum key, struct datum *out)
 {
     bool is_found = false;
+    if (datum_apparent_kind(from) == DATUM_OBJECT && datum_apparent_kind(key) == DATUM_STRING &&
+        (!work_may_read(hold->work, from) || !work_may_read(hold->work, key)))
+        return false;
     if (from.kind == DATUM_OBJECT && key.kind == DATUM_STRING &&
         !datum_object_get(hold->work, from, datum_bytes(key), out, &is_found))
         return false;

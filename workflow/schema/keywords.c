@@ -4,8 +4,8 @@
 #include <math.h>
 
 #include "proto/reasons/reasons.h"
+#include "workflow/expression/data/large.h"
 #include "workflow/expression/data/number.h"
-#include "workflow/expression/data/text.h"
 #include "workflow/schema/discriminator.h"
 #include "workflow/schema/hold.h"
 
@@ -21,6 +21,20 @@ static bool beside(struct hold *hold, const struct question *question, const cha
 {
     return datum_object_get(hold->work, question->schema, bytes_string(name), argument_out,
                             is_there_out);
+}
+
+/* The rule reads the content of values of this kind, and the value has another one. Returns true,
+ * unless the value is a large member of this kind. */
+static bool rule_skip(struct hold *hold, const struct question *question, enum datum_kind kind)
+{
+    return datum_apparent_kind(question->value) != kind ||
+           work_stop_at(hold->work, question->value);
+}
+
+/* Returns true for `true` and `{}`, which need not be applied to each part of a large member. */
+static bool accepts_all(struct datum schema)
+{
+    return schema.kind == DATUM_TRUE || (schema.kind == DATUM_OBJECT && datum_count(schema) == 0);
 }
 
 /* ---- any value ---- */
@@ -135,11 +149,9 @@ static bool count_compare(struct hold *hold, const struct question *question, st
     static const char *const names[] = {
         [DATUM_STRING] = "character", [DATUM_ARRAY] = "element", [DATUM_OBJECT] = "member"};
     uint32_t count;
-    if (question->value.kind != kind)
+    if (datum_apparent_kind(question->value) != kind)
         return true;
-    if (kind != DATUM_STRING)
-        count = datum_count(question->value);
-    else if (!text_rune_count(hold->work, datum_bytes(question->value), &count))
+    if (!datum_length(hold->work, question->value, &count))
         return false;
     const uint64_t wanted = (uint64_t)number_clamp(limit);
     if (is_least ? count >= wanted : count <= wanted)
@@ -182,7 +194,7 @@ KEYWORD(pattern)
 {
     bool is_met;
     if (question->value.kind != DATUM_STRING)
-        return true;
+        return rule_skip(hold, question, DATUM_STRING);
     return hold_meets(hold, argument, question->value, &is_met) &&
            (is_met || DENY("must match '%.*s'", BRIEF(datum_bytes(argument))));
 }
@@ -201,7 +213,7 @@ static bool element_hold(struct hold *hold, const struct question *question, uin
 KEYWORD(first_items)
 {
     if (question->value.kind != DATUM_ARRAY)
-        return true;
+        return rule_skip(hold, question, DATUM_ARRAY);
     if (!datum_open(hold->work, argument, &argument))
         return false;
     const uint32_t count = datum_count(question->value);
@@ -217,7 +229,7 @@ KEYWORD(items)
     struct datum first;
     bool has_first;
     if (question->value.kind != DATUM_ARRAY)
-        return true;
+        return accepts_all(argument) || rule_skip(hold, question, DATUM_ARRAY);
     if (!beside(hold, question, "prefixItems", &first, &has_first))
         return false;
     const uint32_t count = datum_count(question->value);
@@ -242,7 +254,7 @@ KEYWORD(contains)
 {
     uint64_t least, most, found = 0;
     if (question->value.kind != DATUM_ARRAY)
-        return true;
+        return rule_skip(hold, question, DATUM_ARRAY);
     if (!limit_get(hold, question, "minContains", 1, &least) ||
         !limit_get(hold, question, "maxContains", UINT64_MAX, &most))
         return false;
@@ -264,8 +276,10 @@ KEYWORD(contains)
 KEYWORD(unique)
 {
     struct datum array;
-    if (question->value.kind != DATUM_ARRAY || argument.kind == DATUM_FALSE)
+    if (argument.kind == DATUM_FALSE)
         return true;
+    if (question->value.kind != DATUM_ARRAY)
+        return rule_skip(hold, question, DATUM_ARRAY);
     if (!datum_open(hold->work, question->value, &array))
         return false;
     const struct datum **sorted =
@@ -302,7 +316,7 @@ static bool member_hold(struct hold *hold, const struct question *question, stru
 KEYWORD(properties)
 {
     if (question->value.kind != DATUM_OBJECT)
-        return true;
+        return rule_skip(hold, question, DATUM_OBJECT);
     if (!datum_open(hold->work, argument, &argument))
         return false;
     for (uint32_t i = 0; i < argument.size && *fits_out; i++) {
@@ -333,7 +347,7 @@ KEYWORD(patterned_properties)
 {
     struct datum object;
     if (question->value.kind != DATUM_OBJECT)
-        return true;
+        return rule_skip(hold, question, DATUM_OBJECT);
     if (!datum_open(hold->work, argument, &argument) ||
         !datum_open(hold->work, question->value, &object))
         return false;
@@ -362,7 +376,7 @@ KEYWORD(other_properties)
     static const char *const names[] = {"properties", "patternProperties"};
     struct datum known[2], object;
     if (question->value.kind != DATUM_OBJECT)
-        return true;
+        return accepts_all(argument) || rule_skip(hold, question, DATUM_OBJECT);
     for (size_t i = 0; i < 2; i++) {
         bool is_there;
         if (!beside(hold, question, names[i], &known[i], &is_there) ||
@@ -387,7 +401,7 @@ KEYWORD(names)
 {
     struct datum object;
     if (question->value.kind != DATUM_OBJECT)
-        return true;
+        return accepts_all(argument) || rule_skip(hold, question, DATUM_OBJECT);
     if (!datum_open(hold->work, question->value, &object))
         return false;
     for (uint32_t i = 0; i < object.size && *fits_out; i++) {
@@ -402,7 +416,7 @@ KEYWORD(names)
 KEYWORD(required)
 {
     if (question->value.kind != DATUM_OBJECT)
-        return true;
+        return rule_skip(hold, question, DATUM_OBJECT);
     if (!datum_open(hold->work, argument, &argument))
         return false;
     for (uint32_t i = 0; i < argument.size; i++) {
@@ -428,7 +442,7 @@ static bool dependents(struct hold *hold, const struct question *question, struc
                        bool are_schemas, bool *fits_out)
 {
     if (question->value.kind != DATUM_OBJECT)
-        return true;
+        return rule_skip(hold, question, DATUM_OBJECT);
     if (!datum_open(hold->work, argument, &argument))
         return false;
     for (uint32_t i = 0; i < argument.size && *fits_out; i++) {

@@ -8,6 +8,7 @@
 #include "proto/base/limits.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/expression/builtins/builtin.h"
+#include "workflow/expression/data/large.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/schema/dialect.h"
 #include "workflow/schema/hold.h"
@@ -527,6 +528,15 @@ enum pawl_error schema_hold(struct bytes schema, struct bytes value,
     const struct way whole = {.from = NULL};
     bool fits = true;
     const bool is_done = hold_schema(&hold, hold.root, datum_of_value(value), &whole, &fits);
+    if (!is_done && work.looked_at != NULL) {
+        const struct bytes path =
+            large_path(work.arena, (struct bytes){}, datum_of_value(value), work.looked_at);
+        *means->fuel = work.fuel;
+        if (means->large_path != NULL)
+            *means->large_path = path;
+        return diag_fail(diag, PAWL_E_LARGE, "the schema would look inside the large member '%.*s'",
+                         (int)path.size, (const char *)path.data);
+    }
     if (!fits && means->mismatch != NULL)
         *means->mismatch = hold.mismatch.values;
     return outcome(&work, means, is_done, fits, diag);

@@ -10,14 +10,15 @@
 #define PAWL_WORKFLOW_SCHEMA_SCHEMA_H
 
 #include "proto/base/arena.h"
-#include "proto/value/value.h"
+#include "workflow/expression/expression.h"
 
 /* What may be spent, and where memory comes from; fuel is counted down, in expressions' units. */
 struct schema_means {
     struct arena *arena;
     uint64_t *fuel;
-    bool has_jq_patterns;   /* schema_hold reads patterns as jq does, not as ECMA-262 */
-    struct bytes *mismatch; /* optional; schema_hold sets the values of `schema-mismatch` */
+    bool has_jq_patterns;     /* schema_hold reads patterns as jq does, not as ECMA-262 */
+    struct bytes *mismatch;   /* optional; schema_hold sets the values of `schema-mismatch` */
+    struct bytes *large_path; /* optional; schema_hold sets it with PAWL_E_LARGE */
 };
 
 /* PAWL_E_INVALID: diag says where in the schema, and what. PAWL_E_LIMIT: it is too large. */
@@ -28,7 +29,8 @@ typedef void (*schema_each)(void *user, const struct pawl_diag *diag);
 MUST_USE enum pawl_error schema_lint(struct bytes schema, const struct schema_means *means,
                                      schema_each each, void *user);
 /* The value fits a schema that was checked. PAWL_E_EXPRESSION: it does not; diag says where in the
- * value, and what is expected. PAWL_E_LIMIT: finding out takes more than there is. */
+ * value, and what is expected. PAWL_E_LIMIT: finding out takes more than there is.
+ * PAWL_E_LARGE: a rule needs more of a large member than its type and its length. */
 MUST_USE enum pawl_error schema_hold(struct bytes schema, struct bytes value,
                                      const struct schema_means *means, struct pawl_diag *diag);
 

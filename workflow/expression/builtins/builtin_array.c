@@ -1,6 +1,7 @@
 /* Arrays: sums, order, grouping. */
 #include "workflow/expression/builtins/builtin.h"
 #include "workflow/expression/data/failure.h"
+#include "workflow/expression/data/large.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/expression/data/numeric_string.h"
 #include "workflow/expression/data/operate.h"
@@ -332,7 +333,8 @@ bool array_transpose(struct work *work, struct datum input, const struct datum *
         return false;
     for (uint32_t i = 0; i < input.size; i++) {
         if (input.items->at[i].kind != DATUM_ARRAY)
-            return work_fail(work, "%v cannot be transposed, as it is not an array of arrays",
+            return work_may_read(work, input.items->at[i]) &&
+                   work_fail(work, "%v cannot be transposed, as it is not an array of arrays",
                              &input);
         const uint32_t count = datum_count(input.items->at[i]);
         width = count > width ? count : width;
@@ -360,7 +362,7 @@ static bool flatten(struct work *work, struct datum container, double depth, str
         return false;
     for (uint32_t i = 0; i < container.size; i++) {
         const struct datum part = element(container, i);
-        const bool is_done = part.kind == DATUM_ARRAY && depth > 0
+        const bool is_done = datum_apparent_kind(part) == DATUM_ARRAY && depth > 0
                                  ? flatten(work, part, depth - 1, flat)
                                  : datum_array_push(work, flat, part);
         if (!is_done)

@@ -1,6 +1,7 @@
 /* Objects and keys, and what reaches into containers by path. */
 #include "workflow/expression/builtins/builtin.h"
 #include "workflow/expression/data/failure.h"
+#include "workflow/expression/data/large.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/expression/data/paths.h"
 
@@ -199,7 +200,7 @@ static bool string_contains(struct work *work, struct bytes text, struct bytes p
 /* The recursion follows the nesting of the values, which is bounded. */
 static bool contains(struct work *work, struct datum a, struct datum b, bool *contains_out)
 {
-    if (!work_charge_elements(work, 1))
+    if (!work_charge_elements(work, 1) || !work_may_read_alike(work, a, b))
         return false;
     if (a.kind == DATUM_STRING && b.kind == DATUM_STRING) {
         *contains_out = string_contains(work, datum_bytes(a), datum_bytes(b));
@@ -294,4 +295,26 @@ bool edit_set(struct work *work, struct datum input, const struct datum *argumen
 {
     return path_edit(work, input, arguments[1], arguments[2], (uint32_t)arguments[0].integer,
                      output_out);
+}
+
+/* `setpath` on the state of a `reduce` (syntax/in_place.h). */
+bool fold_set(struct work *work, struct datum input, const struct datum *arguments,
+              struct datum *output_out)
+{
+    const uint32_t edit = datum_fold_edit(work, input, arguments[1]);
+    if (!path_edit(work, input, arguments[0], arguments[1], edit, output_out))
+        return false;
+
+    output_out->is_accumulator = datum_is_owned(*output_out, edit);
+    return true;
+}
+
+/* After any other change of that state, the next assignment begins a new edit. */
+bool fold_release(struct work *work, struct datum input, const struct datum *arguments,
+                  struct datum *output_out)
+{
+    (void)work, (void)arguments;
+    *output_out = input;
+    output_out->is_accumulator = false;
+    return true;
 }

@@ -1,6 +1,7 @@
 /* Strings; regular expressions are in builtin_regex.c. */
 #include "workflow/expression/builtins/builtin.h"
 #include "workflow/expression/data/failure.h"
+#include "workflow/expression/data/large.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/expression/data/operate.h"
 #include "workflow/regex/character.h"
@@ -196,40 +197,41 @@ static bool ends(struct bytes text, struct bytes part)
 }
 
 /* What is no string stays as it is. */
-static void cut(struct datum *string, struct datum part, bool at_start, bool at_end)
+static bool cut(struct work *work, struct datum *string, struct datum part, bool at_start,
+                bool at_end)
 {
+    if (!work_may_read_alike(work, *string, part) || !work_charge_bytes(work, part.size))
+        return false;
     if (string->kind != DATUM_STRING || part.kind != DATUM_STRING)
-        return;
+        return true;
     struct bytes text = datum_bytes(*string);
     if (at_start && begins(text, datum_bytes(part)))
         text = bytes_of(text.data + part.size, text.size - part.size);
     if (at_end && ends(text, datum_bytes(part)))
         text.size -= part.size;
     *string = datum_text(text);
+    return true;
 }
 
 bool string_ltrimstr(struct work *work, struct datum input, const struct datum *arguments,
                      struct datum *output_out)
 {
     *output_out = input;
-    cut(output_out, arguments[0], true, false);
-    return work_charge_bytes(work, arguments[0].size);
+    return cut(work, output_out, arguments[0], true, false);
 }
 
 bool string_rtrimstr(struct work *work, struct datum input, const struct datum *arguments,
                      struct datum *output_out)
 {
     *output_out = input;
-    cut(output_out, arguments[0], false, true);
-    return work_charge_bytes(work, arguments[0].size);
+    return cut(work, output_out, arguments[0], false, true);
 }
 
 bool string_trimstr(struct work *work, struct datum input, const struct datum *arguments,
                     struct datum *output_out)
 {
     *output_out = input;
-    cut(output_out, arguments[0], true, true);
-    return work_charge_bytes(work, arguments[0].size);
+    return cut(work, output_out, arguments[0], true, true);
 }
 
 bool string_startswith(struct work *work, struct datum input, const struct datum *arguments,

@@ -2,6 +2,7 @@
 #include "proto/text/json.h"
 #include "workflow/expression/builtins/builtin.h"
 #include "workflow/expression/data/failure.h"
+#include "workflow/expression/data/large.h"
 #include "workflow/expression/data/number.h"
 
 bool value_type(struct work *work, struct datum input, const struct datum *arguments,
@@ -28,12 +29,8 @@ bool value_length(struct work *work, struct datum input, const struct datum *arg
         return work_fail(work, "%v has no length", &input);
     if (datum_is_number(input))
         return math_abs(work, input, arguments, output_out);
-    if (input.kind == DATUM_BINARY)
-        count = input.size;
-    else if (input.kind == DATUM_STRING && !text_rune_count(work, datum_bytes(input), &count))
+    if (input.kind != DATUM_NULL && !datum_length(work, input, &count))
         return false;
-    else if (input.kind >= DATUM_ARRAY)
-        count = datum_count(input);
     *output_out = datum_integer(count);
     return true;
 }
@@ -168,6 +165,6 @@ bool value_toarray(struct work *work, struct datum input, const struct datum *ar
 {
     (void)arguments;
     *output_out = input;
-    return input.kind == DATUM_ARRAY ||
+    return datum_apparent_kind(input) == DATUM_ARRAY ||
            (datum_array_new(work, 1, output_out) && datum_array_push(work, output_out, input));
 }

@@ -1,10 +1,14 @@
 #include "workflow/expression/data/datum.h"
 
 #include "workflow/expression/data/extent.h"
+#include "workflow/expression/data/large.h"
 #include "workflow/expression/data/opened_note.h"
 #include "workflow/expression/data/work.h"
 
 enum { INDEX_FROM = 16, CAPACITY_MIN = 4, VIEW_BYTES_SMALL = 512 };
+
+/* Marks the number of an edit that outlasts an iteration. Fuel ends long before edits reach it. */
+static constexpr uint32_t EDIT_OF_FOLD = UINT32_C(1) << 31;
 
 struct datum datum_unsigned(uint64_t integer)
 {
@@ -15,9 +19,12 @@ struct datum datum_unsigned(uint64_t integer)
 
 const char *datum_type(struct datum datum)
 {
-    static const char *const types[] = {"null",   "boolean", "boolean", "number", "number",
-                                        "number", "string",  "binary",  "array",  "object"};
-    return types[datum.kind];
+    static const char *const types[] = {[DATUM_NULL] = "null",       [DATUM_FALSE] = "boolean",
+                                        [DATUM_TRUE] = "boolean",    [DATUM_INTEGER] = "number",
+                                        [DATUM_UNSIGNED] = "number", [DATUM_FLOAT] = "number",
+                                        [DATUM_STRING] = "string",   [DATUM_BINARY] = "binary",
+                                        [DATUM_ARRAY] = "array",     [DATUM_OBJECT] = "object"};
+    return types[datum_apparent_kind(datum)];
 }
 
 /* Past the rest of a value whose head was read; how many values that was. */
@@ -57,9 +64,11 @@ static struct datum datum_of_head(const struct value_head *head, const uint8_t *
     case VALUE_BINARY:
         return (struct datum){
             .kind = DATUM_BINARY, .size = (uint32_t)head->bytes.size, .text = head->bytes.data};
+    case VALUE_HANDLE:
+        return (struct datum){
+            .kind = DATUM_LARGE, .size = (uint32_t)head->bytes.size, .text = head->bytes.data};
     case VALUE_ARRAY:
     case VALUE_MAP:
-    case VALUE_HANDLE:
         break;
     }
     return (struct datum){.kind = head->kind == VALUE_ARRAY ? DATUM_ARRAY : DATUM_OBJECT,
@@ -147,6 +156,7 @@ static bool deepen(struct work *work, struct datum *container, struct datum chil
 {
     if (child.kind < DATUM_ARRAY)
         return true;
+    container->has_owned |= child.has_owned;
     if (child.depth >= DATUM_DEPTH_MAX)
         return work_limit_of(work, "a value nests too deeply", DATUM_DEPTH_MAX, "levels");
     if (container->depth <= child.depth)
@@ -382,11 +392,20 @@ bool datum_object_get(struct work *work, struct datum object, struct bytes key,
     return true;
 }
 
+static uint32_t owner_of(struct datum opened)
+{
+    return opened.kind == DATUM_ARRAY ? opened.items->owner : opened.entries->owner;
+}
+
 bool datum_is_owned(struct datum datum, uint32_t edit)
 {
-    if (edit == 0 || datum.is_encoded || datum.kind < DATUM_ARRAY)
-        return false;
-    return (datum.kind == DATUM_ARRAY ? datum.items->owner : datum.entries->owner) == edit;
+    return edit != 0 && !datum.is_encoded && datum.kind >= DATUM_ARRAY && owner_of(datum) == edit;
+}
+
+uint32_t datum_fold_edit(struct work *work, struct datum state, struct datum value)
+{
+    return state.is_accumulator && !value.has_owned ? owner_of(state)
+                                                    : ++work->edit_count | EDIT_OF_FOLD;
 }
 
 static uint32_t capacity_after(uint32_t size)
@@ -404,6 +423,7 @@ static bool array_own(struct work *work, struct datum *array, uint32_t capacity)
         memcpy(own.items->at, array->items->at, array->size * sizeof(struct datum));
     own.size = own.items->fill = array->size;
     own.depth = array->depth;
+    own.has_owned = array->has_owned;
     *array = own;
     return true;
 }
@@ -417,6 +437,7 @@ static bool object_own(struct work *work, struct datum *object, uint32_t capacit
         memcpy(own.entries->at, object->entries->at, object->size * sizeof(struct datum_entry));
     own.size = own.entries->fill = object->size;
     own.depth = object->depth;
+    own.has_owned = object->has_owned;
     *object = own;
     return capacity <= INDEX_FROM || index_build(work, own.entries);
 }
@@ -466,6 +487,7 @@ bool datum_object_edit(struct work *work, struct datum *object, struct datum key
     if (!datum_is_owned(*object, edit) && !object_own(work, object, object->size))
         return false;
     object->entries->owner = edit;
+    object->has_owned |= edit >= EDIT_OF_FOLD;
     object->entries->at[place].value = value;
     return deepen(work, object, value);
 }
@@ -493,6 +515,7 @@ bool datum_object_remove(struct work *work, struct datum *object, struct datum k
     }
     rest.entries->fill = rest.size;
     rest.depth = object->depth;
+    rest.has_owned = object->has_owned;
     *object = rest;
     return rest.entries->capacity <= INDEX_FROM || index_build(work, rest.entries);
 }
@@ -514,6 +537,7 @@ bool datum_array_edit(struct work *work, struct datum *array, uint32_t index, st
         if (!array_own(work, array, index < array->size ? array->size : index + 1))
             return false;
         array->items->owner = edit;
+        array->has_owned |= edit >= EDIT_OF_FOLD;
     }
     if (index >= array->size)
         array->size = array->items->fill = index + 1;
@@ -531,6 +555,7 @@ bool datum_array_part(struct work *work, struct datum array, uint32_t begin, uin
         memcpy(part.items->at, array.items->at + begin, (end - begin) * sizeof(struct datum));
     part.size = part.items->fill = end - begin;
     part.depth = array.depth;
+    part.has_owned = array.has_owned;
     *part_out = part;
     return true;
 }

@@ -8,6 +8,8 @@
  * its size), so that building is linear.
  * 4. Objects keep the order of insertion. Keys are strings and unique.
  * 5. Opened containers nest at most DATUM_DEPTH_MAX deep, so recursion over datums is bounded.
+ * 6. A large member has its own kind, so that nothing takes it for a string or a container
+ * (large.h).
  */
 #ifndef PAWL_WORKFLOW_EXPRESSION_DATUM_H
 #define PAWL_WORKFLOW_EXPRESSION_DATUM_H
@@ -30,6 +32,7 @@ enum datum_kind {
     DATUM_FLOAT,
     DATUM_STRING,
     DATUM_BINARY,
+    DATUM_LARGE, /* `text` is the content of a handle; it sorts as the type that it stands for */
     DATUM_ARRAY,
     DATUM_OBJECT,
 };
@@ -41,6 +44,9 @@ struct datum {
     uint8_t kind; /* enum datum_kind; a byte keeps a datum at 16 */
     bool is_encoded;
     uint8_t depth; /* of opened containers: 1 + the deepest child */
+    /* A `reduce` changes its state in place (syntax/in_place.h). */
+    bool has_owned : 1;      /* it is, or contains, a store that such an edit has made */
+    bool is_accumulator : 1; /* it is that state, and nothing else can reach the edit's stores */
     uint32_t
         size; /* string: bytes; opened: elements; encoded: bytes up to the end of what it lies in */
     union {
@@ -122,6 +128,8 @@ struct datum datum_of_value(struct bytes value);
 
 /* Elements of an array, entries of an object (opened or not). */
 uint32_t datum_count(struct datum container);
+/* Of a string in code points, or of binary, a container or a large member. */
+bool datum_length(struct work *work, struct datum datum, uint32_t *length_out);
 /* One level opened; an opened datum comes back as it is. */
 bool datum_open(struct work *work, struct datum container, struct datum *opened_out);
 
@@ -147,6 +155,9 @@ bool datum_array_edit(struct work *work, struct datum *array, uint32_t index, st
 bool datum_object_edit(struct work *work, struct datum *object, struct datum key,
                        struct datum value, uint32_t edit);
 bool datum_is_owned(struct datum datum, uint32_t edit);
+/* Returns the edit in which a `reduce` puts `value` into its state. That is the edit of the earlier
+ * iterations, unless one of its stores could then be reached twice. */
+uint32_t datum_fold_edit(struct work *work, struct datum state, struct datum value);
 /* *object without the strings of an array; both are opened. */
 bool datum_object_remove(struct work *work, struct datum *object, struct datum keys);
 /* A new array of the elements begin ≤ i < end of an array. */
@@ -158,8 +169,8 @@ bool datum_object_sorted(struct work *work, struct datum object,
                          const struct datum_entry ***entries_out);
 
 /* The datum as msgpack: the view itself when nothing was built, else written into the arena.
- * Infinite numbers and NaN follow JSON: NaN is null. PAWL_E_LIMIT past VALUE_BYTES_MAX,
- * VALUE_DEPTH_MAX, DENSE_VALUE_NODES. With work->deferred, a large value that consists mostly of
+ * Infinite numbers and NaN follow JSON: NaN is null. PAWL_E_LIMIT past VALUE_BYTES_MAX or
+ * VALUE_DEPTH_MAX. With work->deferred, a large value that consists mostly of
  * views is only measured: `value_out` gets no data, and an upper bound of its size. */
 bool datum_encode(struct work *work, struct datum datum, struct bytes *value_out);
 

@@ -1,4 +1,5 @@
 /* Datums as msgpack: measured first, then written once into the arena. */
+#include "proto/value/handle.h"
 #include "workflow/expression/data/extent.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/expression/data/work.h"
@@ -13,9 +14,6 @@ struct measure {
 
 enum { SCALAR_BYTES_MAX = 9, HEAD_BYTES_MAX = 5 };
 
-/* Heads are measured as the longest that there are. */
-#define MEASURED_BYTES_MAX (EXPRESSION_OUTPUT_MAX + (size_t)DENSE_VALUE_NODES * SCALAR_BYTES_MAX)
-
 static bool too_large(struct work *work)
 {
     return work_limit_of(work, "its output is too large", EXPRESSION_OUTPUT_MAX, "bytes");
@@ -25,11 +23,10 @@ static bool measure_add(struct measure *measure, size_t byte_count)
 {
     measure->byte_count += byte_count;
     measure->node_count++;
-    if (measure->byte_count > MEASURED_BYTES_MAX)
+    /* A head is measured as the longest that there is, and takes at least one byte. */
+    if (measure->node_count > EXPRESSION_OUTPUT_MAX ||
+        measure->byte_count > EXPRESSION_OUTPUT_MAX + measure->node_count * SCALAR_BYTES_MAX)
         return too_large(measure->work);
-    if (measure->node_count > DENSE_VALUE_NODES)
-        return work_limit_of(measure->work, "its output is too large", DENSE_VALUE_NODES,
-                             "scalars, keys, arrays and objects");
     return work_charge_elements(measure->work, 1);
 }
 
@@ -107,7 +104,7 @@ static bool measure_datum(struct measure *measure, struct datum datum)
         return measure_encoded(measure, datum, &value);
     if (datum.kind >= DATUM_ARRAY)
         return measure_opened(measure, datum);
-    if (datum.kind == DATUM_STRING || datum.kind == DATUM_BINARY)
+    if (datum.kind >= DATUM_STRING)
         return measure_add(measure, HEAD_BYTES_MAX + (size_t)datum.size);
     return measure_add(measure, SCALAR_BYTES_MAX);
 }
@@ -175,6 +172,10 @@ static void write_datum(struct work *work, struct buffer *buffer, struct datum d
         return;
     case DATUM_BINARY:
         pack_binary(buffer, datum_bytes(datum));
+        return;
+    case DATUM_LARGE:
+        pack_value(buffer,
+                   bytes_of(datum.text - (HANDLE_BYTES - HANDLE_CONTENT_BYTES), HANDLE_BYTES));
         return;
     case DATUM_ARRAY:
     case DATUM_OBJECT:

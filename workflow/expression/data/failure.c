@@ -2,6 +2,7 @@
 
 #include <stdarg.h>
 
+#include "workflow/expression/data/large.h"
 #include "workflow/expression/data/text.h"
 
 static void fail_part(struct text *text, char kind, va_list *arguments)
@@ -11,6 +12,10 @@ static void fail_part(struct text *text, char kind, va_list *arguments)
         return;
     }
     const struct datum *datum = va_arg(*arguments, const struct datum *);
+    if (!work_may_read(text->work, *datum)) { /* the member itself might have been right */
+        text->is_failed = true;
+        return;
+    }
     if (kind == 'a')
         text_append(text, datum_bytes(*datum));
     if (kind == 't' || kind == 'v')

@@ -6,7 +6,7 @@
 
 /* Fail with a message made of parts: %s a C string, %t the type of a datum, %v a datum as "type
  * (text)" cut as jq cuts it, %j the text of a datum cut the same way, %a a string datum as it is.
- * The arguments for %t, %v, %j and %a are pointers to datums. */
+ * The arguments for %t, %v, %j and %a are pointers to datums. A large one stops instead. */
 bool work_fail(struct work *work, const char *format, ...);
 
 #endif

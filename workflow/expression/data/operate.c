@@ -1,6 +1,7 @@
 #include "workflow/expression/data/operate.h"
 
 #include "workflow/expression/data/failure.h"
+#include "workflow/expression/data/large.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/expression/data/text.h"
 
@@ -14,11 +15,22 @@ static bool both_numbers(struct datum a, struct datum b)
     return datum_is_number(a) && datum_is_number(b);
 }
 
+/* A string that grows in a loop is extended in place. Its older forms see only their own bytes. */
 static bool concatenate(struct work *work, struct datum a, struct datum b, struct datum *sum_out)
 {
+    enum { LONG_BYTES_MIN = 256 };
     struct text text = {.work = work};
-    text_append(&text, datum_bytes(a));
+    if (a.text == work->sum.data && a.size == work->sum.size)
+        text = (struct text){work, work->sum.data, work->sum.size, .capacity = work->sum.capacity};
+    else
+        text_append(&text, datum_bytes(a));
     text_append(&text, datum_bytes(b));
+
+    if (!text.is_failed && text.size >= LONG_BYTES_MIN) {
+        work->sum.data = text.data;
+        work->sum.size = (uint32_t)text.size;
+        work->sum.capacity = (uint32_t)text.capacity;
+    }
     return text_take(&text, sum_out);
 }
 
@@ -35,9 +47,9 @@ static bool join_arrays(struct work *work, struct datum a, struct datum b, struc
     return true;
 }
 
-static bool join_objects(struct work *work, struct datum a, struct datum b, struct datum *sum_out)
+static bool join_objects(struct work *work, struct datum a, struct datum b, uint32_t edit,
+                         struct datum *sum_out)
 {
-    const uint32_t edit = ++work->edit_count;
     struct datum sum = a;
     if (!datum_open(work, b, &b))
         return false;
@@ -64,8 +76,20 @@ bool operate_add(struct work *work, struct datum a, struct datum b, struct datum
     if (both(a, b, DATUM_ARRAY))
         return join_arrays(work, a, b, sum_out);
     if (both(a, b, DATUM_OBJECT))
-        return join_objects(work, a, b, sum_out);
+        return join_objects(work, a, b, ++work->edit_count, sum_out);
     return work_fail(work, "%v and %v cannot be added", &a, &b);
+}
+
+bool operate_add_in_place(struct work *work, struct datum state, struct datum b,
+                          struct datum *sum_out)
+{
+    const uint32_t edit = both(state, b, DATUM_OBJECT) ? datum_fold_edit(work, state, b) : 0;
+    if (!(edit != 0 ? join_objects(work, state, b, edit, sum_out)
+                    : operate_add(work, state, b, sum_out)))
+        return false;
+
+    sum_out->is_accumulator = datum_is_owned(*sum_out, edit);
+    return true;
 }
 
 static bool is_member(struct work *work, struct datum array, struct datum element,
@@ -142,6 +166,8 @@ static bool merge(struct work *work, struct datum a, struct datum b, struct datu
         struct datum old;
         bool is_found;
         if (!datum_object_get(work, merged, datum_bytes(key), &old, &is_found))
+            return false;
+        if (datum_apparent_kind(old) == DATUM_OBJECT && !work_may_read_alike(work, old, value))
             return false;
         if (both(old, value, DATUM_OBJECT) && !merge(work, old, value, &value))
             return false;

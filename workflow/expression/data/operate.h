@@ -10,6 +10,9 @@ bool operate(struct work *work, enum operation operation, struct datum left, str
 bool order_fits(enum operation operation, int order);
 /* a + b, for `add`. */
 bool operate_add(struct work *work, struct datum a, struct datum b, struct datum *sum_out);
+/* The same for the state of a `reduce` (syntax/in_place.h). */
+bool operate_add_in_place(struct work *work, struct datum state, struct datum b,
+                          struct datum *sum_out);
 /* The parts of text between separators, as an array. */
 bool operate_split(struct work *work, struct bytes text, struct bytes separator,
                    struct datum *parts_out);

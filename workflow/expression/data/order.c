@@ -1,12 +1,14 @@
 /* The order of values, as jq has it, and what rests on it: equality, sorting, sorted keys. */
+#include "workflow/expression/data/large.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/expression/data/numeric_string.h"
 #include "workflow/expression/data/suspicion.h"
+#include "workflow/expression/data/text.h"
 
 /* null, false, true, numbers, strings, binary, arrays, objects. */
 static int rank(struct datum datum)
 {
-    return datum_is_number(datum) ? DATUM_INTEGER : datum.kind;
+    return datum_is_number(datum) ? DATUM_INTEGER : (int)datum_apparent_kind(datum);
 }
 
 static bool compare_arrays(struct work *work, struct datum a, struct datum b, int *order_out)
@@ -61,6 +63,10 @@ bool datum_compare(struct work *work, struct datum a, struct datum b, int *order
         *order_out = number_compare(a, b);
         return true;
     }
+    if (a.kind == DATUM_LARGE || b.kind == DATUM_LARGE) { /* equal handles have equal members */
+        *order_out = a.kind != b.kind || !bytes_equal(datum_bytes(a), datum_bytes(b));
+        return *order_out == 0 || work->compares_handles || work_may_read_alike(work, a, b);
+    }
     if (a.kind == DATUM_STRING || a.kind == DATUM_BINARY) {
         *order_out = bytes_compare(datum_bytes(a), datum_bytes(b));
         return work_charge_bytes(work, a.size < b.size ? a.size : b.size);
@@ -92,8 +98,28 @@ static bool equal_objects(struct work *work, struct datum a, struct datum b, boo
     return true;
 }
 
+bool datum_length(struct work *work, struct datum datum, uint32_t *length_out)
+{
+    if (datum.kind == DATUM_STRING)
+        return text_rune_count(work, datum_bytes(datum), length_out);
+
+    if (datum.kind == DATUM_LARGE)
+        *length_out = large_length(datum);
+    else
+        *length_out = datum.kind == DATUM_BINARY ? datum.size : datum_count(datum);
+    return true;
+}
+
 bool datum_equal(struct work *work, struct datum a, struct datum b, bool *is_equal_out)
 {
+    if ((a.kind == DATUM_LARGE || b.kind == DATUM_LARGE) && rank(a) == rank(b)) {
+        uint32_t a_length, b_length; /* they answer `. == []` and `. == ""` */
+        if (!datum_length(work, a, &a_length) || !datum_length(work, b, &b_length))
+            return false;
+        *is_equal_out = false;
+        if (a_length != b_length)
+            return true;
+    }
     if (a.kind == DATUM_OBJECT && b.kind == DATUM_OBJECT) {
         if (!datum_open(work, a, &a) || !datum_open(work, b, &b))
             return false;

@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "workflow/expression/data/failure.h"
+#include "workflow/expression/data/large.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/expression/data/text.h"
 
@@ -190,6 +191,8 @@ bool path_indices(struct work *work, struct datum target, struct datum key,
         *places_out = datum_null();
         return true;
     }
+    if (!work_may_read_alike(work, target, key))
+        return false;
     const bool is_string = target.kind == DATUM_STRING && key.kind == DATUM_STRING;
     if (!is_string && target.kind != DATUM_ARRAY)
         return path_index(work, target, key, places_out);
@@ -211,7 +214,7 @@ bool path_indices(struct work *work, struct datum target, struct datum key,
 bool path_get(struct work *work, struct datum target, struct datum path, struct datum *value_out)
 {
     if (path.kind != DATUM_ARRAY)
-        return work_fail(work, "Path must be specified as an array");
+        return work_may_read(work, path) && work_fail(work, "Path must be specified as an array");
     if (!datum_open(work, path, &path))
         return false;
     for (uint32_t i = 0; i < path.size; i++) {
@@ -363,7 +366,8 @@ static bool mark_deleted(struct work *work, bool *is_deleted, uint32_t count, st
         return true;
     }
     if (key.kind != DATUM_OBJECT)
-        return work_fail(work, "Cannot delete field at array index of array");
+        return work_may_read(work, key) &&
+               work_fail(work, "Cannot delete field at array index of array");
     if (!slice_bounds(work, key, &from, &to) || !bounds_of(work, from, to, count, &begin, &end))
         return false;
     for (uint32_t i = begin; i < end; i++)
@@ -464,7 +468,8 @@ static bool sorted_paths(struct work *work, struct datum paths, struct datum *so
         return false;
     for (uint32_t i = 0; i < paths.size; i++) {
         if (paths.items->at[i].kind != DATUM_ARRAY)
-            return work_fail(work, "Path must be specified as an array");
+            return work_may_read(work, paths.items->at[i]) &&
+                   work_fail(work, "Path must be specified as an array");
         if (!datum_open(work, paths.items->at[i], &opened[i]) || !path_is_short(work, opened[i]))
             return false;
         order[i] = &opened[i];

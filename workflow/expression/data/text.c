@@ -1,6 +1,7 @@
 #include "workflow/expression/data/text.h"
 
 #include "proto/text/json.h"
+#include "workflow/expression/data/large.h"
 
 enum { BRIEF_BYTES_MAX = 14, BRIEF_BYTES_KEPT = 11 };
 
@@ -196,6 +197,9 @@ static void append_scalar(struct text *text, struct datum datum)
         text_append_byte(text, '"');
         text_append_base64(text, datum_bytes(datum));
         text_append_byte(text, '"');
+        return;
+    case DATUM_LARGE:
+        text->is_failed = !work_stop_at(text->work, datum);
         return;
     case DATUM_ARRAY:
     case DATUM_OBJECT:

@@ -3,7 +3,7 @@
  * 1. Every allocation and every charge goes through here, so that limits are kept in one place.
  * 2. A function that returns false (or NULL) has said why in `failure`; nothing else is touched.
  * 3. `failure` PAWL_E_EXPRESSION is an error a program can catch: its value is in `error`.
- * PAWL_E_LIMIT ends the evaluation.
+ * PAWL_E_LIMIT ends the evaluation, also at a look inside a large member (large.h).
  * 4. A unit of fuel is at most about 50 ns: 4 elements looked at, 64 bytes copied, 2 turns of the
  * machine, a quarter of a real number read from text. To write one takes up to three tries.
  */
@@ -37,8 +37,10 @@ struct work {
     const char *limit_unit; /* of limit_max; NULL: the limit has no number */
     size_t limit_max;
     struct datum error;
-    uint32_t edit_count; /* edits begun */
-    uint32_t small;      /* elements not yet charged */
+    bool compares_handles;    /* see struct expression_context */
+    const uint8_t *looked_at; /* the `text` of the large member that has ended it, or NULL */
+    uint32_t edit_count;      /* edits begun */
+    uint32_t small;           /* elements not yet charged */
     /* Views that were opened, so that looking into a large one again is cheap. */
     struct {
         const uint8_t *encoded;
@@ -49,6 +51,11 @@ struct work {
     struct extents *extents; /* of large views; NULL: none are remembered (extent.h) */
     struct datum *deferred;  /* receives a result that need not be encoded; NULL: all are */
     struct regexes *regexes; /* patterns in use; NULL: none yet (builtin_regex.c) */
+    /* The newest long sum of strings, which the next sum can extend in place. */
+    struct {
+        uint8_t *data;
+        uint32_t size, capacity;
+    } sum;
 
     /* See suspicion.h. */
     uint32_t checked;              /* the number of the evaluation; 0: it is not checked */

@@ -1,6 +1,7 @@
 #include "workflow/expression/syntax/compile.h"
 
 #include "workflow/expression/builtins/builtin.h"
+#include "workflow/expression/syntax/in_place.h"
 #include "workflow/expression/syntax/parser.h"
 #include "workflow/expression/syntax/strict.h"
 
@@ -318,6 +319,16 @@ static bool resolve_scoped(struct compiler *compiler, struct node *node, const s
     return resolve_binding(compiler, node, SCOPE_VARIABLE, scope);
 }
 
+static struct function *internal_get(void *compiler, const char *name)
+{
+    return prelude_function(compiler, builtin_find_internal(bytes_string(name), 2));
+}
+
+static bool resolve_reduce(struct compiler *compiler, struct node *node, const struct scope *scope)
+{
+    return resolve_scoped(compiler, node, scope) && in_place_rewrite(node, internal_get, compiler);
+}
+
 static bool resolve_label(struct compiler *compiler, struct node *node, const struct scope *scope)
 {
     return resolve_binding(compiler, node, SCOPE_LABEL, scope);
@@ -351,7 +362,7 @@ static bool resolve_kind(struct compiler *compiler, struct node *node, const str
     static bool (*const resolvers[NODE_KINDS])(struct compiler *, struct node *,
                                                const struct scope *) = {
         [NODE_DOLLAR] = resolve_variable,   [NODE_NAME] = resolve_call,
-        [NODE_BIND] = resolve_scoped,       [NODE_REDUCE] = resolve_scoped,
+        [NODE_BIND] = resolve_scoped,       [NODE_REDUCE] = resolve_reduce,
         [NODE_FOREACH] = resolve_scoped,    [NODE_STEP] = resolve_step,
         [NODE_LABEL] = resolve_label,       [NODE_BREAK] = resolve_break,
         [NODE_DEFINE] = resolve_definition, [NODE_IF] = resolve_if,

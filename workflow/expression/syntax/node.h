@@ -81,6 +81,7 @@ struct node {
     bool is_optional; /* INDEX, SLICE, ITERATE: an error of theirs is no output */
     bool is_internal; /* NAME: made by the parser, of a function that only the prelude sees */
     bool joins_text;  /* `+`, `*`, `add`: the author has written an operand as text */
+    bool is_in_place; /* `+`, REDUCE: it continues the edit of the `reduce` around it */
     uint16_t depth;   /* 1 + the deepest child */
     uint16_t hops;    /* bindings between here and the one meant */
     uint32_t count;   /* children */
