@@ -16,6 +16,7 @@
 #include "workflow/run/reports/unbegun.h"
 #include "workflow/run/state/human.h"
 #include "workflow/run/state/visit.h"
+#include "workflow/run/storage/density.h"
 #include "workflow/run/storage/value_cache.h"
 #include "workflow/shape/deploy/admission.h"
 #include "workflow/shape/migration/run_check.h"
@@ -212,6 +213,8 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
     };
     value_cache_begin(decide.values, context->term, context->index);
     enum pawl_error error = wf_permit_command(&decide);
+    if (error == PAWL_OK && !wf_takes_dense_values(&decide))
+        error = wf_command_density_check(&decide);
     if (error == PAWL_OK)
         error = context->defect == NULL ? command_decide(&decide) : wf_quarantine(&decide);
     if (error == PAWL_OK && decide.successions != NULL)

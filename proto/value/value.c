@@ -5,7 +5,7 @@
 #include "proto/value/value_scalar.h"
 
 const struct value_limits value_limits_default = {
-    .bytes_max = VALUE_BYTES_MAX, .depth_max = VALUE_DEPTH_MAX, .nodes_max = DENSE_VALUE_NODES};
+    .bytes_max = VALUE_BYTES_MAX, .depth_max = VALUE_DEPTH_MAX, .nodes_max = UINT32_MAX};
 const struct bytes value_null = {(const uint8_t[]){0xc0}, 1};
 const struct bytes value_empty_map = {(const uint8_t[]){0x80}, 1};
 

@@ -29,7 +29,6 @@ static const struct limit {
 } limits[] = {
     {HEADING, 0, "Data"},
     {BYTES, VALUE_BYTES_MAX, "One value (an input, an output or `$context`), as MessagePack"},
-    {COUNT, DENSE_VALUE_NODES, "Scalars, keys, arrays and objects in one value"},
     {COUNT, VALUE_DEPTH_MAX, "Nesting depth of a value"},
     {BYTES, TEXT_BYTES_MAX, "One JSON or YAML document"},
     {COUNT, TEXT_ANCHORS_MAX, "YAML anchors in one document"},

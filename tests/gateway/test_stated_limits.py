@@ -235,11 +235,6 @@ def context_bytes(shop, size):
     return shop.completes(shop.deploy(SET | {'export': {'as': f'"x" * {size - 5}'}}))
 
 
-@probe('Scalars, keys, arrays and objects in one value')
-def value_nodes(shop, count):
-    return is_taken(shop.start(input=[0] * (count - 1)))
-
-
 @probe('Nesting depth of a value')
 def value_depth(shop, depth):
     return is_taken(shop.start(input=nested(depth, 0, lambda inner: [inner])))

@@ -66,7 +66,7 @@ static const struct row malformed[] = {
     ROW("['null']", "\1", "out of range"),
     ROW(MAP, "\4\2x\2\2x\4\0", "duplicate key"),
     ROW(ARRAY("'int'"), "\1\4\2\0", "wrong size"),
-    ROW(ARRAY("'null'"), "\xff\xff\xff\xff\xff\xff\xff\xff\xff\1\0", "more than 131072"),
+    ROW(ARRAY("'null'"), "\xff\xff\xff\xff\xff\xff\xff\xff\xff\1\0", "more than 1048576 bytes"),
     ROW(RECORD("'r'"), "", "more than 64 levels"),
     ROW(DECIMAL("2"), "\0", "1 to 416 bytes"),
     ROW(DECIMAL("1001"), "\2\1", "scale"),

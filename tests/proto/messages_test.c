@@ -130,7 +130,7 @@ static void test_messages_carry_each_of_their_fields(void **state)
 /* Many payloads are inside an answer, each with as many values as one may have. */
 static void test_answer_may_have_more_values_than_a_payload(void **state)
 {
-    enum { COUNT = DENSE_VALUE_NODES * 2 };
+    enum { COUNT = VALUE_BYTES_MAX * 2 };
     struct buffer answer = {0}, encoded = {0};
     struct arena arena = {0};
     struct msg_response out;

@@ -366,7 +366,7 @@ static void test_yaml_read_of_a_bomb_is_refused(void **state)
         {"? ", 500000},
         {"[{", 500000},
         {"a: [*a,", 100000},
-        {"- x\n", DENSE_VALUE_NODES},
+        {"- x\n", VALUE_BYTES_MAX / 2},
         {"a:\n", 300000},
         {"{", 1000000},
     };

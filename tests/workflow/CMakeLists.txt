@@ -114,6 +114,8 @@ pawl_test(workflow_result_test SOURCES doubts/result_test.c recovery/steps.c sup
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_messages_test SOURCES doubts/messages_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_large_member_test SOURCES doubts/large_member_test.c recovery/steps.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_doubt_facts_test SOURCES doubts/facts_test.c ROOMS definition)
 pawl_test(workflow_drain_test SOURCES recovery/drain_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)

@@ -1,5 +1,6 @@
 #include "workflow/shape/shape.h"
 
+#include "proto/value/handle.h"
 #include "workflow/definition/read/node.h"
 
 /* About a quarter of a second. */
@@ -231,12 +232,15 @@ unsigned value_shape_kind(struct bytes value)
         [VALUE_NULL] = KIND_NULL,       [VALUE_BOOL] = KIND_BOOLEAN, [VALUE_INTEGER] = KIND_NUMBER,
         [VALUE_UNSIGNED] = KIND_NUMBER, [VALUE_FLOAT] = KIND_NUMBER, [VALUE_STRING] = KIND_STRING,
         [VALUE_BINARY] = KIND_BINARY,   [VALUE_ARRAY] = KIND_ARRAY,  [VALUE_MAP] = KIND_OBJECT};
-    return kinds[value_kind_of(value)];
+    struct value_handle handle;
+    return kinds[value_handle(value, &handle) ? handle.kind : value_kind_of(value)];
 }
 
 const struct shape *shape_of_value(struct shapes *shapes, struct bytes value, uint32_t origin)
 {
     struct shape draft = {.kinds = value_shape_kind(value), .origin = origin};
+    if (value_kind_of(value) == VALUE_HANDLE) /* it can have any members */
+        return shape_of_kinds(shapes, draft.kinds, origin);
     if (draft.kinds == KIND_ARRAY) {
         struct node_elements elements = node_elements_of(value);
         const struct shape **positions = shapes_alloc(shapes, elements.left, sizeof *positions);

@@ -373,7 +373,7 @@ static enum pawl_error item_collect(struct decide *decide, struct run *run, stru
     struct bytes results;
     TRY(wf_place_dot(decide, run, output, &place));
     TRY(wf_value_get(decide, run, frame->error, &place.error));
-    TRY(wf_render(decide, run, &place, &spec->collect, &results));
+    TRY(wf_render_data(decide, run, &place, &spec->collect, &results));
     return wf_collected_append(decide, run, frame->round, results, &frame->collected);
 }
 

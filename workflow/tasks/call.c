@@ -2,6 +2,7 @@
 #include <assert.h>
 
 #include "proto/reasons/reasons.h"
+#include "proto/value/handle.h"
 #include "workflow/definition/calls/function.h"
 #include "workflow/definition/calls/reads.h"
 #include "workflow/definition/clauses/callback.h"
@@ -19,7 +20,9 @@
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/state/visit.h"
+#include "workflow/run/throttle/queue.h"
 #include "workflow/run/warnings/fallback.h"
+#include "workflow/run/warnings/large_member.h"
 #include "workflow/tasks/code/code.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/people/people.h"
@@ -260,6 +263,17 @@ static enum pawl_error connector_step_check(struct decide *decide, struct run *r
     return wf_write_guard(decide, run, token, computed.value, step);
 }
 
+static enum pawl_error large_members_check(struct decide *decide, struct run *run,
+                                           const struct token *token, const struct task *task,
+                                           const struct step_row *step, struct bytes arguments)
+{
+    if (task->is_human)
+        return wf_small_check(decide, run, token, task->spec, arguments);
+
+    TRY(wf_large_arguments_check(decide, run, token, step->type, task->spec, arguments));
+    return wf_queue_key_check(decide, run, token, step, arguments);
+}
+
 static enum pawl_error call_run(struct decide *decide, struct run *run, struct token *token,
                                 const struct task *task)
 {
@@ -267,6 +281,8 @@ static enum pawl_error call_run(struct decide *decide, struct run *run, struct t
     struct bytes arguments;
     struct flaws flaws = {.is_observed = false};
     TRY(arguments_make(decide, run, token, task, &arguments, &flaws));
+    if (value_has_handle(arguments))
+        TRY(large_members_check(decide, run, token, task, &step, arguments));
     if (task->is_human) {
         step.is_human = true;
         TRY(human_arguments_check(decide, run, token, task, arguments));

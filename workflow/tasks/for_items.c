@@ -1,8 +1,19 @@
 #include "workflow/tasks/for_items.h"
 
+#include "proto/value/handle.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/warnings/large_member.h"
+
+static enum pawl_error list_stop(struct decide *decide, struct run *run, const struct token *token,
+                                 const struct template *items)
+{
+    struct doubt doubt = {.check = DOUBT_LARGE_LIST};
+    if (items->kind == TEMPLATE_EXPRESSION)
+        doubt.expression = expression_quote(items->expression, decide->arena);
+    return wf_large_stop(decide, run, token, doubt);
+}
 
 enum pawl_error for_items_open(struct decide *decide, struct run *run, struct token *token)
 {
@@ -11,9 +22,12 @@ enum pawl_error for_items_open(struct decide *decide, struct run *run, struct to
     struct bytes items;
     struct value_head head;
     TRY(wf_place_of_input(decide, run, token, frame, &place));
-    TRY(wf_render(decide, run, &place, wf_run_task(run, frame)->items, &items));
+    TRY(wf_render_data(decide, run, &place, wf_run_task(run, frame)->items, &items));
     struct value_cursor cursor = value_cursor_of(items);
     TRY(value_next(&cursor, &head));
+    struct value_handle large;
+    if (value_handle(items, &large) && large.kind == VALUE_ARRAY)
+        return list_stop(decide, run, token, wf_run_task(run, frame)->items);
     if (head.kind != VALUE_ARRAY)
         return wf_fault(decide, PROBLEM_EXPRESSION, "for.in gave %s; it must give an array",
                         head.kind == VALUE_NULL ? "null" : "something else");

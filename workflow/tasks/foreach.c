@@ -1,10 +1,12 @@
 #include "workflow/tasks/foreach.h"
 
+#include "proto/value/handle.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/storage/density.h"
 #include "workflow/run/storage/sharing.h"
 
 /* A shorter list is cheap to keep, and an operator who repairs the run can still see it. */
@@ -123,13 +125,13 @@ static enum pawl_error elements_find(const struct task_frame *frame, struct byte
 static enum pawl_error list_check(struct decide *decide, struct bytes list, uint32_t node_count,
                                   struct bytes last)
 {
-    struct value_limits limits = value_limits_default;
+    struct value_limits limits = wf_value_limits(decide);
     struct pawl_diag diag;
     limits.depth_max--;
     if (list.size <= limits.bytes_max && node_count <= limits.nodes_max &&
-        value_check(last, &limits, NULL) == PAWL_OK)
+        value_check_stored(last, &limits, NULL) == PAWL_OK)
         return PAWL_OK;
-    const enum pawl_error error = value_check(list, NULL, &diag);
+    const enum pawl_error error = wf_value_check(decide, list, &diag);
     if (error == PAWL_E_LIMIT)
         return wf_fault(decide, PROBLEM_EXPRESSION,
                         "the task has gathered too much: %s; if its output is not needed, give it "
@@ -183,11 +185,11 @@ enum pawl_error foreach_end(struct decide *decide, struct run *run, struct token
     TRY(wf_value_get(decide, run, value, &output));
     place.dot = place.output = output;
     if (round->output_as != NULL)
-        TRY(wf_render(decide, run, &place, round->output_as, &output));
+        TRY(wf_render_data(decide, run, &place, round->output_as, &output));
     TRY(wf_schema_hold(decide, run, round->output_schema, output, "output of a round"));
     place.dot = place.output = output;
     if (round->export_as != NULL) {
-        TRY(wf_render(decide, run, &place, round->export_as, &context));
+        TRY(wf_render_data(decide, run, &place, round->export_as, &context));
         TRY(wf_schema_hold(decide, run, round->export_schema, context, "exported context"));
         TRY(wf_value_add(decide, run, context, wf_token_context(run, token, frame)));
     }

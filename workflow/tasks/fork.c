@@ -25,10 +25,11 @@
 
 /* Of [what it was, [what each branch has made of it]]. What a branch left out of an object stays:
  * another one may count on it. A third element is what a branch of a shared fork around this one
- * has made of it meanwhile. */
+ * has made of it meanwhile. An object that replaces an empty one is not read, and can be large. */
 static const char merge[] =
     "def lay($old; $new):\n"
-    "  if type == \"object\" and ($new | type) == \"object\" then\n"
+    "  if type == \"object\" and ($new | type) == \"object\"\n"
+    "     and (length > 0 or ($old | type == \"object\" and length > 0)) then\n"
     "    ($old | if type == \"object\" then . else {} end) as $before\n"
     "    | reduce ($new | keys_unsorted[]) as $key (.;\n"
     "        if ($before | has($key)) and $before[$key] == $new[$key] then .\n"
@@ -190,7 +191,7 @@ static enum pawl_error array_make(struct decide *decide, struct run *run, const 
     for (uint32_t i = 0; i < ends->count; i++)
         TRY(wf_value_get(decide, run, number(ends->branch[i]), &parts[i].value));
     const struct template array = {.kind = TEMPLATE_ARRAY, .parts = parts, .count = ends->count};
-    return wf_render(decide, run, place, &array, array_out);
+    return wf_render_data(decide, run, place, &array, array_out);
 }
 
 static const struct task *branch_of(const struct run *run, const struct token *token)
@@ -227,7 +228,7 @@ static enum pawl_error context_merge(struct decide *decide, struct run *run, str
 {
     struct task_frame *frame = wf_token_top(token);
     const struct fork_spec *spec = wf_run_task(run, frame)->spec;
-    struct place place = {.token = token, .frame = frame};
+    struct place place = {.token = token, .frame = frame, .is_merge = true};
     struct template both[3] = {
         {.kind = TEMPLATE_VALUE}, {.kind = TEMPLATE_VALUE}, {.kind = TEMPLATE_VALUE}};
     const uint32_t current = *wf_token_context(run, token, frame);
@@ -245,8 +246,8 @@ static enum pawl_error context_merge(struct decide *decide, struct run *run, str
     TRY(array_make(decide, run, &place, ends, context_of, &both[1].value));
     if (has_moved)
         TRY(wf_value_get(decide, run, current, &both[2].value));
-    TRY(wf_render(decide, run, &place, &question, &place.dot));
-    TRY(wf_render(decide, run, &place, &spec->merged, &merged));
+    TRY(wf_render_data(decide, run, &place, &question, &place.dot));
+    TRY(wf_render_data(decide, run, &place, &spec->merged, &merged));
     TRY(merge_check(decide, run, wf_run_task(run, frame), ends,
                     (struct context_versions){.before = both[0].value, .merged = merged}));
     TRY(wf_value_add(decide, run, merged, wf_token_context(run, token, frame)));

@@ -6,6 +6,7 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/warnings/large_member.h"
 #include "workflow/tasks/kinds.h"
 
 static enum pawl_error reply_read(struct compile *compile, struct bytes node, struct task *task)
@@ -35,6 +36,8 @@ static enum pawl_error reply_run(struct decide *decide, struct run *run, struct 
     struct bytes reply = place.dot;
     if (task->spec != NULL)
         TRY(wf_render(decide, run, &place, task->spec, &reply));
+    else
+        TRY(wf_small_check(decide, run, token, NULL, reply));
     if (reply.size > PUBLISH_BYTES_MAX)
         return wf_fault(decide, PROBLEM_VALIDATION,
                         "the reply has %zu bytes; the limit is %zu; nothing was sent", reply.size,

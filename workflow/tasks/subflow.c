@@ -13,6 +13,7 @@
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/warnings/fallback.h"
+#include "workflow/run/warnings/large_member.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
 
@@ -128,8 +129,9 @@ static enum pawl_error subflow_run(struct decide *decide, struct run *run, struc
         return PAWL_OK;
     TRY(wf_child_choose(decide, run, task->pointer, subflow->child, &step.type));
     TRY(wf_place_of_input(decide, run, token, wf_token_top(token), &place));
-    TRY(subflow->input != NULL ? wf_render(decide, run, &place, subflow->input, &input)
+    TRY(subflow->input != NULL ? wf_render_data(decide, run, &place, subflow->input, &input)
                                : wf_value_get(decide, run, place.frame->input, &input));
+    TRY(wf_whole_size_check(decide, input, "input of the child"));
     TRY(wf_fallback_check(decide, run, token));
     return subflow->is_awaited ? subflow_await(decide, run, token, &step, input)
                                : subflow_detach(decide, run, token, task, step.type, input);

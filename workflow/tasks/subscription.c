@@ -18,6 +18,7 @@
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/state/visit.h"
+#include "workflow/run/storage/density.h"
 #include "workflow/tasks/foreach.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
@@ -68,7 +69,7 @@ static enum pawl_error id_put(struct decide *decide, struct bytes id, struct byt
         pack_pair_string(out, "id", id);
     }
     TRY(wf_scratch_take(decide, begin, arguments));
-    const enum pawl_error error = value_check(*arguments, NULL, &diag);
+    const enum pawl_error error = wf_value_check(decide, *arguments, &diag);
     return error == PAWL_E_LIMIT ? wf_fault(decide, PROBLEM_EXPRESSION, "%s", diag.text) : error;
 }
 

@@ -390,7 +390,7 @@ void simulation_ask(struct simulation *simulation, struct bytes text, struct buf
     /* A report has an output and a turn, each of which may be too large. */
     static const struct value_limits limits = {.bytes_max = 8 * VALUE_BYTES_MAX,
                                                .depth_max = 2 * VALUE_DEPTH_MAX,
-                                               .nodes_max = 8 * DENSE_VALUE_NODES};
+                                               .nodes_max = UINT32_MAX};
     struct stage *stage = &simulation->stage;
     struct buffer request = {0};
     arena_reset(&simulation->arena);

@@ -35,9 +35,8 @@ void collected_print(struct bytes answer)
         node_elements_of(value_map_part(answer, BYTES_LITERAL("collected")));
     for (struct bytes loop; node_element_next(&loops, &loop);) {
         task_print(loop);
-        printf(" has room for %lld more bytes and %lld more nodes of results; it keeps the %lld "
-               "that it has collected\n",
-               count_of(loop, "remainingBytes"), count_of(loop, "remainingNodes"),
-               count_of(loop, "results"));
+        printf(
+            " has room for %lld more bytes of results; it keeps the %lld that it has collected\n",
+            count_of(loop, "remainingBytes"), count_of(loop, "results"));
     }
 }

@@ -6,6 +6,7 @@
 #include "proto/base/limits.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/yaml.h"
+#include "proto/value/handle.h"
 #include "runtime/clock.h"
 #include "runtime/file.h"
 #include "runtime/zones.h"
@@ -59,8 +60,14 @@ enum pawl_error authoring_evaluate(const struct expression *expression, struct b
                                    const struct bytes *variables, expression_each each, void *user,
                                    struct pawl_diag *diag)
 {
-    uint64_t fuel = HEAVY_FUEL;
-    struct arena work = {.limit = HEAVY_ARENA_MAX};
+    size_t node_count = value_node_count(input);
+    for (uint32_t slot = 0; slot < EXPRESSION_SLOTS_MAX; slot++)
+        if ((expression_slots_used(expression) >> slot & 1) != 0)
+            node_count += value_node_count(variables[slot]);
+
+    const struct heavy_budget budget = heavy_budget_of(node_count);
+    uint64_t fuel = budget.fuel;
+    struct arena work = {.limit = budget.arena_bytes};
     struct zone_uses zones = {.zones =
                                   expression_uses_zones(expression) ? zones_installed() : NULL};
     const struct expression_context context = {.input = input,
@@ -69,7 +76,7 @@ enum pawl_error authoring_evaluate(const struct expression *expression, struct b
                                                .now_us = clock_wall_us(),
                                                .fuel = &fuel,
                                                .arena = &work,
-                                               .arena_bytes_max = HEAVY_ARENA_MAX};
+                                               .arena_bytes_max = budget.arena_bytes};
     const enum pawl_error error =
         expression_evaluate_each(expression, &context, each, user, NULL, diag);
     arena_done(&work);

@@ -95,8 +95,7 @@ enum pawl_error completion_parse(struct call *call, struct bytes text, struct by
                                  struct bytes *value_out, struct pawl_diag *reason)
 {
     /* The value must still fit when it is nested in the result. */
-    static const struct value_limits limits = {VALUE_BYTES_MAX, VALUE_DEPTH_MAX - 3,
-                                               DENSE_VALUE_NODES};
+    static const struct value_limits limits = {VALUE_BYTES_MAX, VALUE_DEPTH_MAX - 3, UINT32_MAX};
     struct pawl_diag diag = {0};
     enum pawl_error error = json_value_of(&call->arena, text, &limits, value_out, &diag);
     if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT)

@@ -8,7 +8,7 @@
 #include "proto/base/utf8.h"
 
 /* A definition can hold a page twice in one value, and add to it. */
-enum { PAGE_BYTES_MAX = VALUE_BYTES_MAX / 4, PAGE_NODES_MAX = DENSE_VALUE_NODES / 4 };
+enum { PAGE_BYTES_MAX = VALUE_BYTES_MAX / 4 };
 enum { MESSAGE_CELLS_MAX = 2 }; /* a sentence can have a comma */
 
 struct row_width {
@@ -26,10 +26,9 @@ struct reader {
     struct row_width first; /* of the file; zeroed until that row is read */
     struct record record;
     struct buffer row; /* the latest; empty at the end of the file */
-    size_t row_nodes;
 
     struct buffer rows; /* of the page */
-    size_t count, nodes;
+    size_t count;
     struct line_position end; /* of the page */
     uint64_t earlier_count, total;
 };
@@ -103,7 +102,6 @@ static enum pawl_error csv_row_read(struct reader *reader)
         else
             pack_null(&reader->row);
     }
-    reader->row_nodes = 1 + 2 * (size_t)reader->named_count;
     return PAWL_OK;
 }
 
@@ -117,8 +115,7 @@ static bool is_blank(struct bytes line)
 
 static enum pawl_error json_row_read(struct reader *reader)
 {
-    static const struct value_limits limits = {ROW_BYTES_MAX, VALUE_DEPTH_MAX - 2,
-                                               DENSE_VALUE_NODES / 2};
+    static const struct value_limits limits = {ROW_BYTES_MAX, VALUE_DEPTH_MAX - 2, UINT32_MAX};
     struct pawl_diag cause = {0};
     struct bytes line;
     do
@@ -128,7 +125,6 @@ static enum pawl_error json_row_read(struct reader *reader)
         return PAWL_OK;
 
     const enum pawl_error error = numbers_json_read(line, &limits, &reader->row, NULL, &cause);
-    reader->row_nodes = reader->row.size; /* at most */
     if (error == PAWL_OK || error == PAWL_E_NO_MEMORY)
         return error;
     return diag_fail(reader->diag, PAWL_E_INVALID, "line %" PRIu64 " is not one JSON value: %s",
@@ -159,14 +155,12 @@ static enum pawl_error page_fill(struct reader *reader)
         reader->end = reader->lines.next;
         TRY(row_read(reader));
         const bool is_full = reader->count == reader->request->rows_max ||
-                             reader->rows.size + reader->row.size > PAGE_BYTES_MAX ||
-                             reader->nodes + reader->row_nodes > PAGE_NODES_MAX;
+                             reader->rows.size + reader->row.size > PAGE_BYTES_MAX;
         if (reader->row.size == 0 || (is_full && reader->count > 0))
             return reader->rows.is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 
         buffer_append(&reader->rows, reader->row.data, reader->row.size);
         reader->count++;
-        reader->nodes += reader->row_nodes;
     }
 }
 

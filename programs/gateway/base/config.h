@@ -11,7 +11,7 @@ enum {
     JWT_BYTES_MAX = 16 << 10, /* in addition, with single sign-on */
     BODY_BYTES_MAX = 8 << 20,
     BODY_DEPTH_MAX = 128,
-    BODY_NODES_MAX = 1 << 20,
+    BODY_NODES_MAX = 2 << 20, /* more than a value of 1 MiB can have */
     WAIT_S_MAX = 300,
 };
 

@@ -158,7 +158,6 @@ static enum pawl_error json_check(const struct binary_event *event)
     struct buffer value = {0};
     limits.bytes_max = PUBLISH_BYTES_MAX;
     limits.depth_max--;
-    limits.nodes_max -= 2 * event->pair_count;
     const enum pawl_error error = json_read(event->request->raw_body, &limits, &value, NULL);
     buffer_done(&value);
     return error;

@@ -278,7 +278,7 @@ static void comments_erase(uint8_t *text, size_t size)
 static enum pawl_error texts_pack(const struct bytes *texts, size_t count, struct buffer *out,
                                   struct pawl_diag *diag)
 {
-    static const struct value_limits limits = {VALUE_BYTES_MAX, VALUE_STACK_MAX, DENSE_VALUE_NODES};
+    static const struct value_limits limits = {VALUE_BYTES_MAX, VALUE_STACK_MAX, UINT32_MAX};
     pack_array(out, (uint32_t)count);
     for (size_t i = 0; i < count; i++) {
         struct buffer text = {0};

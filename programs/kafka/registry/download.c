@@ -59,8 +59,7 @@ static enum pawl_error connection_prepare(struct download *download)
 static enum pawl_error response_read(struct download *download, long status,
                                      struct bytes *answer_out)
 {
-    static const struct value_limits limits = {RESPONSES_BYTES_MAX, VALUE_DEPTH_MAX,
-                                               DENSE_VALUE_NODES};
+    static const struct value_limits limits = {RESPONSES_BYTES_MAX, VALUE_DEPTH_MAX, UINT32_MAX};
     struct buffer value = {0};
     int64_t code = 0;
     const struct bytes body = buffer_bytes(&download->response);

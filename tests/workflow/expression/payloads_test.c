@@ -9,12 +9,13 @@
 #include <cmocka.h>
 
 #include "proto/base/limits.h"
+#include "proto/value/handle.h"
 #include "workflow/expression/expression.h"
 
-/* Each has half as many parts as a value may have, or nearly as many bytes. The first is 5,000
+/* Each has about 65,000 parts, or nearly as many bytes as a value may have. The first is 7,000
  * records of ten fields. */
 static const char *const payloads[] = {
-    "[range(5000) | {id: ., sku: \"s\\(.)\", a: 1, b: 2.5, c: 3, d: 4, e: 5, f: 6, g: 7, h: 8}]",
+    "[range(7000) | {id: ., sku: \"s\\(.)\", a: 1, b: 2.5, c: 3, d: 4, e: 5, f: 6, g: 7, h: 8}]",
     "[range(65535) | . * 7919 % 65537]",
     "[range(65535) | . * 7919 % 65537 / 7]",
     "[range(65535) | \"customer-\\(. * 7919 % 65537)\"]",
@@ -101,9 +102,10 @@ static enum pawl_error evaluate(const char *text, struct bytes input, struct are
                                 struct bytes *value_out, struct pawl_diag *diag)
 {
     const struct expression *expression;
-    uint64_t fuel = HEAVY_FUEL;
+    const struct heavy_budget budget = heavy_budget_of(value_node_count(input));
+    uint64_t fuel = budget.fuel;
     const struct expression_context context = {
-        .input = input, .fuel = &fuel, .arena = arena, .arena_bytes_max = HEAVY_ARENA_MAX};
+        .input = input, .fuel = &fuel, .arena = arena, .arena_bytes_max = budget.arena_bytes};
     assert_int_equal(expression_compile(bytes_string(text), NULL, arena, &expression, diag),
                      PAWL_OK);
     return expression_evaluate(expression, &context, value_out, NULL, diag);
@@ -112,8 +114,7 @@ static enum pawl_error evaluate(const char *text, struct bytes input, struct are
 static void test_a_limit_error_names_the_limit(void **state)
 {
     static const char *const rows[][2] = {
-        {"[range(12000) | {a: 1, b: 2, c: 3, d: 4, e: 5, f: 6}]",
-         "the limit is 131072 scalars, keys, arrays and objects"},
+        {"[range(1024)] as $row | [range(1024) | $row]", "the limit is 1048576 bytes"},
         {"[range(2) | \"a\" * 600000]", "its output is too large; the limit is 1048576 bytes"},
         {"[range(2) | \"a\" * 600000] | tojson", "too long; the limit is 1048576 bytes"},
         {"reduce range(65) as $i (0; [.])", "the limit is 64 levels"},
@@ -136,7 +137,7 @@ static void test_a_limit_error_names_the_limit(void **state)
 /* It may fail, as of a wrong type, and may make what is too large for a value. */
 static bool is_stopped(const char *program, size_t size, struct bytes payload)
 {
-    struct arena arena = {.limit = HEAVY_ARENA_MAX};
+    struct arena arena = {.limit = DENSE_ARENA_MAX};
     struct pawl_diag diag;
     struct bytes value;
     char text[128];
@@ -173,9 +174,39 @@ static void test_largest_payloads_go_through_builtins(void **state)
     assert_int_equal(stopped_count, 0);
 }
 
+static void test_a_million_small_integers_can_be_read(void **state)
+{
+    static const char *const ordinary[] = {"add",
+                                           "max",
+                                           "map(. + 1)",
+                                           "map(select(. > 50)) | length",
+                                           "reverse",
+                                           "sort",
+                                           "unique",
+                                           "reduce .[] as $x ({}; .[$x | tostring] += 1)",
+                                           "group_by(. % 2) | map(length)"};
+    struct buffer list = {0};
+    (void)state;
+    pack_array(&list, 1000000);
+    for (uint64_t i = 0; i < 1000000; i++)
+        pack_unsigned(&list, i * 7919 % 101);
+    assert_int_equal(value_check(buffer_bytes(&list), NULL, NULL), PAWL_OK);
+
+    for (size_t i = 0; i < sizeof ordinary / sizeof *ordinary; i++) {
+        struct arena arena = {.limit = DENSE_ARENA_MAX};
+        struct pawl_diag diag;
+        struct bytes value;
+        if (evaluate(ordinary[i], buffer_bytes(&list), &arena, &value, &diag) != PAWL_OK)
+            fail_msg("%s: %s", ordinary[i], diag.text);
+        arena_done(&arena);
+    }
+    buffer_done(&list);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_a_limit_error_names_the_limit),
+                                       cmocka_unit_test(test_a_million_small_integers_can_be_read),
                                        cmocka_unit_test(test_largest_payloads_go_through_builtins)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "proto/text/json.h"
+#include "proto/value/handle.h"
 #include "workflow/expression/expression.h"
 
 struct world driven;
@@ -175,7 +176,7 @@ const char *driver_ask(enum request_kind kind, const struct schema *schema, cons
                          PAWL_OK);
 
     /* An expression would overlook a pair that the head of its map does not count. */
-    if (value_check(answer, NULL, &diag) == PAWL_E_INVALID)
+    if (value_check_stored(answer, NULL, &diag) == PAWL_E_INVALID)
         fail_msg("the answer is malformed: %s", diag.text);
     return evaluate(answer, program);
 }

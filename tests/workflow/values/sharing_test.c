@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/driver.h"
 #include "tests/workflow/support/old_rows.h"
 #include "workflow/rows/values/patch.h"
@@ -248,6 +249,7 @@ static void assert_gathered_too_much(const char *wanted)
 static void test_a_gathered_list_reaches_the_limit_of_nodes_exactly(void **state)
 {
     (void)state;
+    driven.level = LEVEL_DENSE_VALUES - 1; /* later versions have no such limit */
     driver_deploy(GATHERING("[range(. - 1)]"));
     driver_start("all", "w", "{}");
     for (int i = 0; i < 40; i++)
@@ -262,6 +264,7 @@ static void test_a_gathered_list_reaches_the_limit_of_nodes_exactly(void **state
 static void test_no_move_enters_the_round_of_an_event_that_does_not_fit(void **state)
 {
     (void)state;
+    driven.level = LEVEL_DENSE_VALUES - 1;
     driver_deploy(DRIVER_HEAD(
         "all", "1.0.0",
         ", metadata: { pawl: { defaults: safe } }") "do:\n"

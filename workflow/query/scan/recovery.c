@@ -8,6 +8,7 @@
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/recovery/recovered.h"
 #include "workflow/run/repair/migrate_data.h"
+#include "workflow/run/storage/density.h"
 
 enum { BYTES_PER_WORK = 1024, FUEL_PER_WORK = 10000 };
 #define RECOVERY_ARENA_MAX (4 * ARENA_BYTES_MAX)
@@ -117,7 +118,7 @@ static enum pawl_error recover(struct decide *decide, struct id128 id, struct bu
         return PAWL_OK;
     }
     recovered_pack(out, &observer, run.row.undo_last);
-    return out->is_failed ? PAWL_E_NO_MEMORY : value_check(buffer_bytes(out), NULL, NULL);
+    return out->is_failed ? PAWL_E_NO_MEMORY : wf_value_check(decide, buffer_bytes(out), NULL);
 }
 
 /* Starts again after each heavy expression, as a decision does. */

@@ -209,7 +209,7 @@ static enum pawl_error exclusion_check(struct decide *decide, struct act *act)
     struct place place;
     TRY(wf_place_of_input(decide, run, act->token, wf_token_top(act->token), &place));
     decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
-    enum pawl_error error = wf_render(decide, run, &place, with, &arguments);
+    enum pawl_error error = wf_render_data(decide, run, &place, with, &arguments);
     decide->fault = fault;
     if (error == PAWL_OK)
         error = wf_human_arguments_read(decide->arena, arguments, &current, NULL);

@@ -206,10 +206,10 @@ static enum pawl_error undo_reads_input(struct decide *decide, struct run *run,
     }
     TRY(wf_place_of_input(decide, run, token, frame, &place));
     decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
-    enum pawl_error error = wf_render(decide, run, &place, spec->with, &with_input);
+    enum pawl_error error = wf_render_data(decide, run, &place, spec->with, &with_input);
     place.dot = value_null;
     if (error == PAWL_OK)
-        error = wf_render(decide, run, &place, spec->with, &without);
+        error = wf_render_data(decide, run, &place, spec->with, &without);
     *reads_out = error != PAWL_OK || !bytes_equal(with_input, without);
     return error == PAWL_E_EXPRESSION ? PAWL_OK : error;
 }

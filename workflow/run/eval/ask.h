@@ -8,6 +8,7 @@
 struct asked {
     struct bytes namespace_name; /* whose turn it takes, if that is heavy */
     struct bytes value;
+    struct bytes *large_path; /* optional; is set if the answer needs or contains a large member */
 };
 
 /* is_given_out false: the value cannot be asked that. PAWL_E_NOT_LOADED: heavy.h. */

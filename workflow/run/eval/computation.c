@@ -2,12 +2,23 @@
 
 #include "proto/base/limits.h"
 #include "proto/reasons/doubts.h"
+#include "proto/value/handle.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/defaults.h"
 #include "workflow/expression/expression.h"
 #include "workflow/rows/planted.h"
 #include "workflow/rows/state.h"
 #include "workflow/schema/schema.h"
+
+static struct heavy_budget budget_of(const struct computation *computation)
+{
+    size_t node_count = 0;
+    for (size_t i = OPERAND_INPUT; i < computation->operand_count; i++) {
+        const bool is_name = i >= OPERAND_VARIABLES && (i - OPERAND_VARIABLES) % 2 == 0;
+        node_count += is_name ? 0 : value_node_count(computation->operands[i]);
+    }
+    return heavy_budget_of(node_count);
+}
 
 static enum pawl_error copy(struct arena *arena, struct bytes bytes, struct bytes *copy_out)
 {
@@ -74,7 +85,10 @@ static enum pawl_error expression_run(struct computation *computation,
                                                .doubts = &doubts,
                                                .fuel = means->fuel,
                                                .arena = means->arena,
-                                               .arena_bytes_max = HEAVY_ARENA_MAX};
+                                               .large_path = value_out,
+                                               .compares_handles = computation->compares_handles,
+                                               .arena_bytes_max =
+                                                   means->arena->limit - DEFINITION_COMPILED_MAX};
     const enum pawl_error error = expression_evaluate(expression, &context, value_out, NULL, diag);
     TRY(doubts_pack(doubts, means->arena, &computation->doubts));
     return error;
@@ -120,7 +134,7 @@ static enum pawl_error run(struct computation *computation, const struct schema_
         return expression_run(computation, means, result_out, &computation->diag);
     case COMPUTE_SCHEMA: {
         struct schema_means described = *means;
-        described.mismatch = result_out;
+        described.mismatch = described.large_path = result_out;
         return schema_hold(operands[OPERAND_PROGRAM], operands[OPERAND_INPUT], &described,
                            &computation->diag);
     }
@@ -139,17 +153,18 @@ static enum pawl_error run(struct computation *computation, const struct schema_
 void computations_run(struct computations *computations)
 {
     struct computation *last = computations->last;
-    struct arena work = {.limit = HEAVY_ARENA_MAX + DEFINITION_COMPILED_MAX};
-    uint64_t fuel = HEAVY_FUEL;
+    const struct heavy_budget budget = budget_of(last);
+    struct arena work = {.limit = budget.arena_bytes + DEFINITION_COMPILED_MAX};
+    uint64_t fuel = budget.fuel;
     const struct schema_means means = {
         .arena = &work, .fuel = &fuel, .has_jq_patterns = last->has_jq_patterns};
     struct bytes result = {NULL, 0};
     WF_PLANTED("compute", last->operands[OPERAND_PROGRAM]);
     last->error = run(last, &means, &result);
-    last->fuel_spent = HEAVY_FUEL - fuel;
+    last->fuel_spent = budget.fuel - fuel;
     if (last->error == PAWL_OK)
         last->error = copy(&computations->arena, result, &last->result);
-    else if (last->kind == COMPUTE_SCHEMA) /* describes the mismatch */
+    else if (last->kind == COMPUTE_SCHEMA || last->error == PAWL_E_LARGE) /* describes the error */
         last->result = arena_copy(&computations->arena, result);
     if (copy(&computations->arena, last->doubts, &last->doubts) != PAWL_OK)
         last->error = PAWL_E_NO_MEMORY;

@@ -49,7 +49,8 @@ struct computation {
 
     enum computation_kind kind;
     bool has_jq_patterns;       /* of a schema */
-    enum strictness strictness; /* of an expression */
+    bool compares_handles;      /* of an expression */
+    enum strictness strictness; /* likewise */
     uint32_t ordinal;           /* among all evaluations of the decision */
     uint64_t now_us;
     struct zone_uses zones;
@@ -60,7 +61,7 @@ struct computation {
 
     enum pawl_error error; /* as of expression_evaluate, schema_hold, definition_read */
     struct pawl_diag diag;
-    struct bytes result;
+    struct bytes result; /* with PAWL_E_LARGE, the path of the member */
     /* Its own. Beside an error: what the text was to a release that checked less, or NULL. */
     struct definition *definition;
     uint64_t fuel_spent;
@@ -76,7 +77,7 @@ struct computations {
 /* A copy that borrows from the earlier ones alone becomes the last one. PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error computations_add(struct computations *computations,
                                           const struct computation *wanted);
-/* The last one gets its result. On any thread; an evaluation takes up to HEAVY_FUEL. */
+/* The last one gets its result. On any thread; an evaluation takes up to heavy_budget_of. */
 void computations_run(struct computations *computations);
 void computations_done(struct computations *computations);
 

@@ -1,7 +1,9 @@
 #include "workflow/run/eval/evaluate.h"
 
-#include "proto/text/json.h"
 #include "proto/reasons/reasons.h"
+#include "proto/text/json.h"
+#include "proto/value/counted.h"
+#include "proto/value/handle.h"
 #include "workflow/definition/calls/flaws.h"
 #include "workflow/definition/calls/reads.h"
 #include "workflow/definition/read/node.h"
@@ -12,12 +14,13 @@
 #include "workflow/run/eval/heavy.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/storage/density.h"
 #include "workflow/run/storage/value_cache.h"
+#include "workflow/run/warnings/large_member.h"
 #include "workflow/run/warnings/watch.h"
 #include "workflow/schema/schema.h"
 #include "workflow/time/duration.h"
 #include "workflow/time/time.h"
-#include "proto/value/counted.h"
 
 /* What $task tells of: in what an extension says, the extended task. */
 static const struct task_frame *frame_described(const struct run *run, const struct place *place)
@@ -346,7 +349,9 @@ static enum pawl_error series_get(struct decide *decide, struct run *run, const 
                                                .arena = decide->arena,
                                                .zones = &decide->zones,
                                                .doubts = asked->doubts,
-                                               .has_traced_null = asked->has_traced_null};
+                                               .has_traced_null = asked->has_traced_null,
+                                               .large_path = asked->large_path,
+                                               .compares_handles = asked->compares_handles};
     if (wf_heavy_is_next(decide))
         return PAWL_E_LIMIT;
     const enum pawl_error error = expression_series_evaluate(run->series, asked->expression,
@@ -390,6 +395,43 @@ static enum pawl_error joins_observe(struct decide *decide, struct run *run,
     return PAWL_OK;
 }
 
+static enum pawl_error look_stop(struct decide *decide, struct run *run, const struct place *place,
+                                 const struct expression *expression, struct bytes path)
+{
+    struct doubt doubt = {.check = DOUBT_LARGE_MEMBER,
+                          .expression = expression_quote(expression, decide->arena),
+                          .subject = path};
+    if (place->is_merge) { /* its program is ours, and its input is a list of contexts */
+        const uint8_t *key = path.size > 0 ? memchr(path.data + 1, '.', path.size - 1) : NULL;
+        doubt.expression = BYTES_LITERAL("$context");
+        doubt.subject = bytes_of(key, key != NULL ? (size_t)(path.data + path.size - key) : 0);
+    }
+    return wf_large_stop(decide, run, place->token, doubt);
+}
+
+/* The parts of a value fit, their sum may not. */
+static enum pawl_error sum_check(struct decide *decide, struct bytes value)
+{
+    struct pawl_diag diag;
+    enum pawl_error error = wf_value_check(decide, value, &diag);
+    if (error == PAWL_E_LIMIT || error == PAWL_E_INVALID)
+        return wf_fault(decide, PROBLEM_EXPRESSION, "%s", diag.text);
+    return error;
+}
+
+/* An expression knows no limit on nodes, but a cluster that is being upgraded has one. */
+static enum pawl_error density_check(struct decide *decide, struct run *run,
+                                     struct series_value value)
+{
+    if (value.bytes.size <= DENSE_VALUE_NODES || wf_takes_dense_values(decide))
+        return PAWL_OK;
+
+    if (value.deferred != NULL)
+        TRY(expression_series_encode(run->series, value.deferred, &decide->fuel_spent,
+                                     &value.bytes));
+    return sum_check(decide, value.bytes);
+}
+
 static enum pawl_error evaluate_deferring(struct decide *decide, struct run *run,
                                           const struct place *place,
                                           const struct expression *expression,
@@ -401,11 +443,14 @@ static enum pawl_error evaluate_deferring(struct decide *decide, struct run *run
     const bool is_watched = place->token == decide->watch.token && place->frame != NULL;
     struct doubts doubts = {NULL, 0};
     bool has_traced_null = false;
+    struct bytes large_path = {NULL, 0};
     struct evaluation asked = {.expression = expression,
                                .input = place->dot,
                                .variables = variables,
                                .doubts = is_watched ? &doubts : NULL,
-                               .has_traced_null = &has_traced_null};
+                               .has_traced_null = &has_traced_null,
+                               .large_path = &large_path,
+                               .compares_handles = place->is_merge};
     struct pawl_diag diag;
     const uint64_t fuel_before = decide->fuel_spent;
     value_out->deferred = NULL;
@@ -421,7 +466,10 @@ static enum pawl_error evaluate_deferring(struct decide *decide, struct run *run
         TRY(doubts_raise(decide, run, place, doubts));
     if (error == PAWL_E_EXPRESSION)
         return wf_fault(decide, PROBLEM_EXPRESSION, "%s", diag.text);
+    if (error == PAWL_E_LARGE)
+        return look_stop(decide, run, place, expression, large_path);
     TRY(error);
+    TRY(density_check(decide, run, *value_out));
     if (place->joins == NULL)
         return PAWL_OK;
 
@@ -512,6 +560,11 @@ static enum pawl_error render_text(struct decide *decide, struct run *run,
         if (place->joins != NULL)
             place->joins->is_in_text = true;
         TRY(evaluate(decide, run, place, part->expression, &value));
+        if (value_has_handle(value))
+            return look_stop(decide, run, place, part->expression,
+                             value_kind_of(value) != VALUE_HANDLE
+                                 ? value_large_path(value, decide->arena)
+                                 : bytes_of(NULL, 0));
         TRY(text_add(decide, run, out, value));
         TRY(part_check(decide, out, begin));
     }
@@ -563,7 +616,7 @@ static enum pawl_error render_within(struct decide *decide, struct run *run,
     struct place inner = *place;
     struct place outer = *place;
     outer.joins = NULL; /* its value is the input of the arguments, not a part of them */
-    TRY(wf_render(decide, run, &outer, &template->parts[0], &inner.dot));
+    TRY(wf_render_data(decide, run, &outer, &template->parts[0], &inner.dot));
     return render(decide, run, &inner, &template->parts[1], out);
 }
 
@@ -606,18 +659,8 @@ static bool is_small(struct bytes value)
     return cursor.at == cursor.end && value.size <= VALUE_BYTES_MAX;
 }
 
-/* The parts of a value fit, their sum may not. */
-static enum pawl_error sum_check(struct decide *decide, struct bytes value)
-{
-    struct pawl_diag diag;
-    enum pawl_error error = value_check(value, NULL, &diag);
-    if (error == PAWL_E_LIMIT || error == PAWL_E_INVALID)
-        return wf_fault(decide, PROBLEM_EXPRESSION, "%s", diag.text);
-    return error;
-}
-
-enum pawl_error wf_render(struct decide *decide, struct run *run, const struct place *place,
-                          const struct template *template, struct bytes *value_out)
+enum pawl_error wf_render_data(struct decide *decide, struct run *run, const struct place *place,
+                               const struct template *template, struct bytes *value_out)
 {
     if (template->kind == TEMPLATE_VALUE) {
         *value_out = template->value;
@@ -639,6 +682,13 @@ enum pawl_error wf_render(struct decide *decide, struct run *run, const struct p
     return PAWL_OK;
 }
 
+enum pawl_error wf_render(struct decide *decide, struct run *run, const struct place *place,
+                          const struct template *template, struct bytes *value_out)
+{
+    TRY(wf_render_data(decide, run, place, template, value_out));
+    return wf_small_check(decide, run, place->token, template, *value_out);
+}
+
 enum pawl_error wf_arguments_render(struct decide *decide, struct run *run,
                                     const struct place *place, struct bytes type,
                                     const struct template *with, struct bytes *arguments_out,
@@ -647,14 +697,14 @@ enum pawl_error wf_arguments_render(struct decide *decide, struct run *run,
     const bool is_observed = with->kind != TEMPLATE_VALUE && step_is_connector(type);
     *flaws_out = (struct flaws){.is_observed = is_observed};
     if (!is_observed)
-        return wf_render(decide, run, place, with, arguments_out);
+        return wf_render_data(decide, run, place, with, arguments_out);
 
     struct place observed = *place;
     observed.joins = flaw_search_new(decide->arena, type, &flaws_out->list);
     if (observed.joins == NULL)
         return PAWL_E_NO_MEMORY;
 
-    TRY(wf_render(decide, run, &observed, with, arguments_out));
+    TRY(wf_render_data(decide, run, &observed, with, arguments_out));
     return flaw_search_error(observed.joins);
 }
 
@@ -671,7 +721,7 @@ static enum pawl_error map_render(struct decide *decide, struct run *run, const 
     for (rendered.count = 0; rendered.count < template->count && size <= VALUE_BYTES_MAX;
          rendered.count++) {
         const size_t i = rendered.count;
-        TRY(wf_render(decide, run, place, &template->parts[i], &values[i]));
+        TRY(wf_render_data(decide, run, place, &template->parts[i], &values[i]));
         parts[i] = (struct template){.kind = TEMPLATE_VALUE, .value = values[i]};
         size += values[i].size;
     }
@@ -681,9 +731,9 @@ static enum pawl_error map_render(struct decide *decide, struct run *run, const 
         run->series, rendered.count, template->keys, values, &fuel, value_out);
     decide->fuel_spent += EXPRESSION_FUEL - fuel;
     if (error != PAWL_E_LIMIT)
-        return error;
+        return error == PAWL_OK ? density_check(decide, run, *value_out) : error;
     rendered.parts = parts; /* the ordinary way reports the limit, if there is one */
-    return wf_render(decide, run, place, &rendered, &value_out->bytes);
+    return wf_render_data(decide, run, place, &rendered, &value_out->bytes);
 }
 
 enum pawl_error wf_render_value(struct decide *decide, struct run *run, const struct place *place,
@@ -695,19 +745,20 @@ enum pawl_error wf_render_value(struct decide *decide, struct run *run, const st
     else if (template->kind == TEMPLATE_MAP && has_large_dot(place))
         TRY(map_render(decide, run, place, template, &value));
     else
-        TRY(wf_render(decide, run, place, template, &value.bytes));
+        TRY(wf_render_data(decide, run, place, template, &value.bytes));
     return wf_value_add_deferred(decide, run, value, number_out);
 }
 
-static enum pawl_error schema_ask(struct decide *decide, const struct run *run, struct bytes schema,
+static enum pawl_error schema_ask(struct decide *decide, struct run *run, struct bytes schema,
                                   struct bytes value, const char *what)
 {
     struct pawl_diag diag;
     const uint64_t given = fuel_left(decide);
     uint64_t fuel = given;
-    struct bytes mismatch = {NULL, 0};
+    struct bytes mismatch = {NULL, 0}, large_path = {NULL, 0};
     const struct schema_means means = {.arena = decide->arena,
                                        .mismatch = &mismatch,
+                                       .large_path = &large_path,
                                        .fuel = &fuel,
                                        .has_jq_patterns = run->definition->has_jq_patterns};
     TRY(memory_check(decide));
@@ -715,10 +766,17 @@ static enum pawl_error schema_ask(struct decide *decide, const struct run *run, 
         wf_heavy_is_next(decide) ? PAWL_E_LIMIT : schema_hold(schema, value, &means, &diag);
     decide->fuel_spent += given - fuel;
     if (error == PAWL_E_LIMIT) {
-        const struct evaluation heavy = {
-            .has_jq_patterns = means.has_jq_patterns, .schema = schema, .input = value};
+        const struct evaluation heavy = {.has_jq_patterns = means.has_jq_patterns,
+                                         .schema = schema,
+                                         .input = value,
+                                         .large_path = &large_path};
         error = heavy_get(decide, run, heavy, &mismatch, &diag);
     }
+    if (error == PAWL_E_LARGE)
+        return wf_large_stop(decide, run, decide->watch.token,
+                             (struct doubt){.check = DOUBT_LARGE_MEMBER,
+                                            .subject = large_path,
+                                            .argument = wf_text(decide, "schema of the %s", what)});
     if (error != PAWL_E_EXPRESSION)
         return error;
 
@@ -728,7 +786,7 @@ static enum pawl_error schema_ask(struct decide *decide, const struct run *run, 
     return error;
 }
 
-enum pawl_error wf_schema_hold(struct decide *decide, const struct run *run, struct bytes schema,
+enum pawl_error wf_schema_hold(struct decide *decide, struct run *run, struct bytes schema,
                                struct bytes value, const char *what)
 {
     return schema.size == 0 ? PAWL_OK : schema_ask(decide, run, schema, value, what);

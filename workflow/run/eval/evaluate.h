@@ -22,6 +22,7 @@ struct place {
     struct bytes output;            /* $output; empty: not there */
     struct bytes error;             /* being looked at; empty: none is */
     bool is_inside;                 /* $context is that of the frame's item or branch */
+    bool is_merge;                  /* of contexts; see `compares_handles` in expression.h */
     uint32_t error_slot;            /* variable that holds it; 0: none does */
     const struct bytes *kept; /* by slot: variables of a task that the run has left; may be NULL */
     struct join_observer *joins; /* sees the parts of what wf_render makes; may be NULL */
@@ -51,17 +52,22 @@ MUST_USE enum pawl_error wf_render_value(struct decide *decide, struct run *run,
 MUST_USE enum pawl_error wf_evaluate_truth(struct decide *decide, struct run *run,
                                            const struct place *place,
                                            const struct expression *expression, bool *truth_out);
+/* Renders a value that the engine reads or publishes. A large member in it stops the run. */
 MUST_USE enum pawl_error wf_render(struct decide *decide, struct run *run,
                                    const struct place *place, const struct template *template,
                                    struct bytes *value_out);
+/* Renders data of the run, which can contain large members. */
+MUST_USE enum pawl_error wf_render_data(struct decide *decide, struct run *run,
+                                        const struct place *place, const struct template *template,
+                                        struct bytes *value_out);
 /* Renders the `with` of a step of that type, and finds the flaws in a connector's arguments. */
 MUST_USE enum pawl_error wf_arguments_render(struct decide *decide, struct run *run,
                                              const struct place *place, struct bytes type,
                                              const struct template *with,
                                              struct bytes *arguments_out, struct flaws *flaws_out);
 /* What fits no schema is a fault. schema: of a task, or empty; what: "input". */
-MUST_USE enum pawl_error wf_schema_hold(struct decide *decide, const struct run *run,
-                                        struct bytes schema, struct bytes value, const char *what);
+MUST_USE enum pawl_error wf_schema_hold(struct decide *decide, struct run *run, struct bytes schema,
+                                        struct bytes value, const char *what);
 /* 0 when an expression gives a negative one. */
 MUST_USE enum pawl_error wf_duration(struct decide *decide, struct run *run,
                                      const struct place *place, const struct duration *duration,

@@ -7,7 +7,7 @@
 
 /* ---- expressions and schemas ---- */
 
-_Static_assert(HEAVIES_FUEL + HEAVY_FUEL <= UINT32_MAX, "struct heavy counts in 32 bits");
+_Static_assert(HEAVIES_FUEL + DENSE_FUEL_MAX <= UINT32_MAX, "struct heavy counts in 32 bits");
 
 /* A large value of the decision, and the copy that a computation has of it. The two were compared
  * once; the computations that follow have that same copy. */
@@ -50,6 +50,7 @@ static struct computation *computation_of(struct decide *decide,
         .ordinal = decide->heavy.ordinal,
         .kind = expression != NULL ? COMPUTE_EXPRESSION : COMPUTE_SCHEMA,
         .has_jq_patterns = evaluation->has_jq_patterns,
+        .compares_handles = evaluation->compares_handles,
         .strictness = expression != NULL ? expression_strictness(expression) : STRICT_NONE,
         .now_us = decide->begun_us,
         .zones = {.zones = decide->zones.zones},
@@ -102,7 +103,7 @@ static bool is_same(const struct computation *a, const struct computation *b)
 {
     if (a->ordinal != b->ordinal || a->kind != b->kind || a->now_us != b->now_us ||
         a->has_jq_patterns != b->has_jq_patterns || a->strictness != b->strictness ||
-        a->operand_count != b->operand_count)
+        a->compares_handles != b->compares_handles || a->operand_count != b->operand_count)
         return false;
     for (size_t i = 0; i < a->operand_count; i++)
         if (!operand_is_shared(a->operands[i], b->operands[i]) &&
@@ -127,8 +128,8 @@ static enum pawl_error refuse(struct decide *decide, const struct evaluation *ev
                      HEAVIES_MAX, HEAVIES_BYTES_MAX >> 20, HEAVIES_FUEL / HEAVY_FUEL);
 }
 
-static enum pawl_error result_take(struct decide *decide, struct bytes *value_out,
-                                   struct pawl_diag *diag)
+static enum pawl_error result_take(struct decide *decide, const struct evaluation *evaluation,
+                                   struct bytes *value_out, struct pawl_diag *diag)
 {
     struct heavy *heavy = &decide->heavy;
     const struct computation *computed = heavy->next;
@@ -139,6 +140,11 @@ static enum pawl_error result_take(struct decide *decide, struct bytes *value_ou
     heavy->fuel_spent += (uint32_t)computed->fuel_spent;
     if (computed->error == PAWL_E_NO_MEMORY)
         return computed->error;
+    if (computed->error == PAWL_E_LARGE) {
+        if (evaluation->large_path != NULL)
+            *evaluation->large_path = arena_copy(decide->arena, computed->result);
+        return diag_fail(diag, PAWL_E_LARGE, "%s", computed->diag.text);
+    }
     if (computed->kind == COMPUTE_SCHEMA) /* its result describes a mismatch */
         *value_out = arena_copy(decide->arena, computed->result);
     if (computed->error != PAWL_OK)
@@ -169,7 +175,7 @@ enum pawl_error wf_heavy_get(struct decide *decide, const struct evaluation *eva
         TRY(doubts.size == heavy->next->doubts.size ? PAWL_OK : PAWL_E_NO_MEMORY);
         TRY(doubts_unpack(doubts, decide->arena, evaluation->doubts));
     }
-    return result_take(decide, value_out, diag);
+    return result_take(decide, evaluation, value_out, diag);
 }
 
 /* ---- definitions ---- */

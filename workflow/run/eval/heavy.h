@@ -15,8 +15,10 @@ struct evaluation {
     const struct expression *expression; /* NULL: the input is held against the schema */
     struct bytes schema, input;
     const struct bytes *variables; /* by slot */
-    struct doubts *doubts;         /* these two are as in struct expression_context */
+    struct doubts *doubts;         /* these four are as in struct expression_context */
     bool *has_traced_null;
+    struct bytes *large_path;
+    bool compares_handles;
 };
 
 /* The first of them that is an evaluation; NULL: none is. */
@@ -32,7 +34,7 @@ static inline bool wf_heavy_is_next(struct decide *decide)
 }
 
 /* The value of the one that has begun. PAWL_E_EXPRESSION: it has failed or passed a limit, as diag
- * says. Any other error ends the decision. */
+ * says. PAWL_E_LARGE: as of expression_evaluate. Any other error ends the decision. */
 MUST_USE enum pawl_error wf_heavy_get(struct decide *decide, const struct evaluation *evaluation,
                                       struct bytes *value_out, struct pawl_diag *diag);
 
@@ -51,7 +53,9 @@ MUST_USE static inline enum pawl_error wf_light_get(struct decide *decide,
                                                .arena = decide->arena,
                                                .zones = &decide->zones,
                                                .doubts = evaluation->doubts,
-                                               .has_traced_null = evaluation->has_traced_null};
+                                               .has_traced_null = evaluation->has_traced_null,
+                                               .large_path = evaluation->large_path,
+                                               .compares_handles = evaluation->compares_handles};
     if (wf_heavy_is_next(decide))
         return PAWL_E_LIMIT;
     const enum pawl_error error =

@@ -6,6 +6,7 @@
 #include "proto/value/counted.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/state/fault.h"
+#include "workflow/run/storage/density.h"
 
 #define FILTER_KEY BYTES_LITERAL("outputFilter")
 
@@ -137,7 +138,7 @@ enum pawl_error wf_output_filter_offer(struct decide *decide, const struct task 
     counted_close(map);
 
     TRY(wf_scratch_take(decide, begin, &extended));
-    if (value_check(extended, NULL, NULL) == PAWL_OK) /* arguments may be at a limit already */
+    if (wf_value_check(decide, extended, NULL) == PAWL_OK) /* arguments may be at a limit already */
         *arguments = extended;
     return PAWL_OK;
 }

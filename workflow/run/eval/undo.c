@@ -13,6 +13,7 @@
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/visit.h"
+#include "workflow/run/warnings/large_member.h"
 
 static void undo_forget(struct run *run, uint32_t number)
 {
@@ -234,7 +235,9 @@ static enum pawl_error arguments_render(struct decide *decide, struct run *run,
     decide->watch = outer;
     if (decide->context->level < LEVEL_DOUBTS)
         flaws_reduce(undo->flaws.list);
-    return error == PAWL_OK ? doubts_pack(doubts, decide->arena, &undo->doubts) : error;
+    TRY(error);
+    TRY(wf_large_arguments_check(decide, run, NULL, spec->type, spec->with, undo->arguments));
+    return doubts_pack(doubts, decide->arena, &undo->doubts);
 }
 
 enum pawl_error wf_undo_compute(struct decide *decide, struct run *run, const struct token *token,

@@ -125,7 +125,7 @@ static enum pawl_error render(struct decide *decide, struct run *run, struct lis
     place.kept = kept;
     if (place.dot.size == 0)
         place.dot = kept[SLOT_INPUT].size > 0 ? kept[SLOT_INPUT] : value_null;
-    return wf_render(decide, run, &place, template, value_out);
+    return wf_render_data(decide, run, &place, template, value_out);
 }
 
 /* Applies `output.as`, unless a connector has done that before its late report. */

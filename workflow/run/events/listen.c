@@ -402,12 +402,13 @@ enum pawl_error wf_listen_anew(struct decide *decide, struct run *run, const str
 /* ---- whether an event is wanted ---- */
 
 /* The error of an expression over an event is no fault of the run. */
-static enum pawl_error excuse(struct decide *decide, enum pawl_error error, bool *has_failed)
+static enum pawl_error excuse(struct decide *decide, enum pawl_error error, bool *has_failed,
+                              bool *is_stopped)
 {
     if (error != PAWL_E_EXPRESSION)
         return error;
+    *(decide->fault.is_doubt ? is_stopped : has_failed) = true;
     decide->fault = (struct fault){.step = 0};
-    *has_failed = true;
     return PAWL_OK;
 }
 
@@ -419,7 +420,9 @@ static enum pawl_error condition_ask(struct decide *decide, struct run *run,
     if (condition == NULL || *verdict == FILTER_DECLINED)
         return PAWL_OK;
 
-    TRY(excuse(decide, wf_evaluate_truth(decide, run, place, condition, &is_true), &has_failed));
+    /* After a look inside a large member, the event matches, and the kept doubt stops the run. */
+    TRY(excuse(decide, wf_evaluate_truth(decide, run, place, condition, &is_true), &has_failed,
+               &is_true));
     if (has_failed || !is_true)
         *verdict = has_failed ? FILTER_UNFIT : FILTER_DECLINED;
     return PAWL_OK;
@@ -463,8 +466,10 @@ static enum pawl_error key_ask(struct decide *decide, struct run *run, const str
     const struct template from = {.kind = TEMPLATE_EXPRESSION, .expression = key->from};
     const size_t begin = decide->scratch->size;
     struct bytes value = value_null;
-    bool has_failed = false, is_alike;
-    TRY(excuse(decide, wf_render(decide, run, place, &from, &value), &has_failed));
+    bool has_failed = false, is_stopped = false, is_alike;
+    TRY(excuse(decide, wf_render(decide, run, place, &from, &value), &has_failed, &is_stopped));
+    if (is_stopped)
+        return PAWL_OK;
     if (has_failed || !wf_answer_add(decide->scratch, value)) {
         *verdict = has_failed ? FILTER_FAILED : FILTER_DECLINED;
         return PAWL_OK;

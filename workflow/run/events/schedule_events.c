@@ -133,7 +133,8 @@ static enum pawl_error filter_ask(struct decide *decide, const struct event_filt
                                   const struct heard *heard, uint64_t sum_out[2],
                                   bool *is_meant_out)
 {
-    const struct asked event = {heard->place->namespace_name, heard->event};
+    const struct asked event = {.namespace_name = heard->place->namespace_name,
+                                .value = heard->event};
     const struct bytes type = value_map_string(heard->event, BYTES_LITERAL("type"));
     struct bytes value;
     sum_out[0] = sum_out[1] = 0;

@@ -357,8 +357,10 @@ static enum pawl_error question_answer(struct decide *decide, struct arrival_at 
                                        struct bytes type, struct bytes text, bool *is_fit_out)
 {
     struct bytes answer;
-    TRY(answer_find(decide, text, (struct asked){arrival->namespace_name, arrival->event}, &answer,
-                    is_fit_out));
+    TRY(answer_find(
+        decide, text,
+        (struct asked){.namespace_name = arrival->namespace_name, .value = arrival->event}, &answer,
+        is_fit_out));
     return *is_fit_out ? topic_add(decide, arrival, wf_topic_of(type, text, answer)) : PAWL_OK;
 }
 

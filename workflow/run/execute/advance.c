@@ -33,6 +33,7 @@
 #include "workflow/run/state/failure.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/warnings/answers.h"
+#include "workflow/run/warnings/large_member.h"
 #include "workflow/run/warnings/result_doubt.h"
 #include "workflow/run/warnings/watch.h"
 
@@ -151,7 +152,7 @@ static enum pawl_error input_make(struct decide *decide, struct run *run, const 
     }
     if (task->input_from == NULL)
         return PAWL_OK;
-    TRY(wf_render(decide, run, raw, task->input_from, &input));
+    TRY(wf_render_data(decide, run, raw, task->input_from, &input));
     TRY(wf_value_add(decide, run, input, &frame->input));
     return wf_has_corrections(raw->token)
                ? wf_correct_input(decide, run, raw->token, CORRECTED_INPUT)
@@ -237,7 +238,7 @@ static enum pawl_error output_make(struct decide *decide, struct run *run, struc
         TRY(large_input_find(decide, run, place.frame, task->output_as, number_out));
         if (*number_out != 0)
             return PAWL_OK;
-        TRY(wf_render(decide, run, &place, task->output_as, &value));
+        TRY(wf_render_data(decide, run, &place, task->output_as, &value));
     }
     if (run->series != NULL && (*number_out = wf_value_shared(run, value)) != 0)
         return PAWL_OK; /* a large value that is passed on, such as $input, is stored once */
@@ -252,7 +253,7 @@ static enum pawl_error context_export(struct decide *decide, struct run *run, st
     struct place place = {
         .token = token, .frame = wf_token_top(token), .dot = output, .output = output};
     struct bytes value;
-    TRY(wf_render(decide, run, &place, task->export_as, &value));
+    TRY(wf_render_data(decide, run, &place, task->export_as, &value));
     TRY(wf_schema_hold(decide, run, task->export_schema, value, "exported context"));
     TRY(wf_value_add(decide, run, value, wf_token_context(run, token, place.frame)));
     wf_token_context_share(run, token, place.frame);
@@ -338,6 +339,14 @@ static enum pawl_error losers_end(struct decide *decide, struct run *run, struct
     return is_overdue ? wf_caught_inside(decide, run, token) : PAWL_OK;
 }
 
+static enum pawl_error run_complete(struct decide *decide, struct run *run, uint32_t number)
+{
+    struct bytes output;
+    TRY(wf_value_get(decide, run, number, &output));
+    TRY(wf_whole_size_check(decide, output, "output of the workflow"));
+    return wf_run_close(decide, run, RUN_COMPLETED, number);
+}
+
 static enum pawl_error task_leave(struct decide *decide, struct run *run, struct token *token)
 {
     struct move move = token->move;
@@ -379,7 +388,7 @@ static enum pawl_error task_leave(struct decide *decide, struct run *run, struct
     TRY(wf_schema_hold(decide, run, task->output_schema, output, "output"));
     TRY(context_export(decide, run, token, task, output));
     if (task->index == 0)
-        return wf_run_close(decide, run, RUN_COMPLETED, number);
+        return run_complete(decide, run, number);
     TRY(wf_frame_pop(decide, run, token));
     return flow_follow(decide, run, token, task, move.flow, number);
 }

@@ -635,7 +635,7 @@ static enum pawl_error input_try(struct decide *decide, struct run *run)
     decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
     TRY(wf_schema_hold(decide, run, workflow->input_schema, place.dot, "input"));
     return workflow->input_from != NULL
-               ? wf_render(decide, run, &place, workflow->input_from, &transformed)
+               ? wf_render_data(decide, run, &place, workflow->input_from, &transformed)
                : PAWL_OK;
 }
 

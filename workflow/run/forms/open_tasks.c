@@ -1,6 +1,7 @@
 #include "workflow/run/forms/open_tasks.h"
 
 #include "proto/value/counted.h"
+#include "proto/value/handle.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/execute/step.h"
 #include "workflow/run/forms/revision.h"
@@ -40,6 +41,8 @@ static enum pawl_error arguments_renew(struct decide *decide, struct run *run,
         return PAWL_E_INVALID;
 
     TRY(arguments_merge(decide, run, step, computed, &merged));
+    if (value_has_handle(merged))
+        return PAWL_E_INVALID;
     TRY(wf_human_arguments_read(decide->arena, merged, &unused, NULL));
     TRY(wf_task_choices_check(merged, NULL));
     return wf_step_give(decide, run, merged, step);

@@ -47,8 +47,7 @@ static enum pawl_error fields_check(struct bytes schema, struct bytes input, str
     return PAWL_OK;
 }
 
-static enum pawl_error input_check(struct decide *decide, const struct run *run,
-                                   struct bytes schema)
+static enum pawl_error input_check(struct decide *decide, struct run *run, struct bytes schema)
 {
     const enum pawl_error error =
         wf_schema_hold(decide, run, schema, decide->command->start.input, "input");

@@ -121,7 +121,7 @@ static enum pawl_error updates_run(const struct variables_plan *plan,
 
         struct bytes changed;
         bool is_kept = false;
-        enum pawl_error error = wf_render(decide, plan->run, &place, update->filter, &changed);
+        enum pawl_error error = wf_render_data(decide, plan->run, &place, update->filter, &changed);
         if (error == PAWL_OK && is_titled && !value_equal(changed, *variables))
             error = change_decide(plan, update, &place, &is_kept);
         if (error == PAWL_E_EXPRESSION)

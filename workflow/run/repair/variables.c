@@ -17,7 +17,7 @@ static enum pawl_error render_with(struct decide *decide, struct run *run, struc
     const struct bytes kept[EXPRESSION_SLOTS_MAX] = {[SLOT_CONTEXT] = context};
     place.kept = kept;
 
-    const enum pawl_error error = wf_render(decide, run, &place, template, value_out);
+    const enum pawl_error error = wf_render_data(decide, run, &place, template, value_out);
     if (error == PAWL_E_EXPRESSION)
         return wf_refuse_fault(decide, "cannot set these variables, so nothing was changed");
     return error;
@@ -109,7 +109,7 @@ enum pawl_error wf_variables_compare(struct decide *decide, struct run *run, str
     for (size_t i = 0; i < 2; i++) {
         kept[SLOT_CONTEXT] = i == 0 ? context.before : context.after;
         decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
-        const enum pawl_error error = wf_render(decide, run, &place, template, &results[i]);
+        const enum pawl_error error = wf_render_data(decide, run, &place, template, &results[i]);
         if (error == PAWL_E_EXPRESSION)
             results[i] = value_null;
         else

@@ -23,6 +23,8 @@ struct claim {
     struct slots slots;
     const struct limit *own; /* of its version, if that applies; NULL: the limit's rules do */
 
+    struct bytes large_path; /* the member for which an expression has given nothing, if any */
+
     /* Only for wf_slot_input_check: */
     struct bytes input;
     const char *outcome;
@@ -52,7 +54,7 @@ static enum pawl_error input_reject(struct decide *decide, const struct claim *c
                                             .argument = BYTES_LITERAL("runLimit")});
 
     if (value.size == 0)
-        result = "fails";
+        result = claim->large_path.size > 0 ? "needs a large member" : "fails";
     else if (value_kind_of(value) == VALUE_NULL)
         result = "gives null";
     else if (value_string(value, &text))
@@ -68,11 +70,13 @@ static enum pawl_error input_reject(struct decide *decide, const struct claim *c
 }
 
 /* The value is empty if the expression fails. */
-static enum pawl_error input_ask(struct decide *decide, const struct claim *claim,
+static enum pawl_error input_ask(struct decide *decide, struct claim *claim,
                                  struct bytes expression, struct bytes *value_out)
 {
     struct run *run = claim->run;
-    struct asked asked = {.namespace_name = run->row.namespace_name, .value = claim->input};
+    struct asked asked = {.namespace_name = run->row.namespace_name,
+                          .value = claim->input,
+                          .large_path = &claim->large_path};
     bool is_given;
     if (asked.value.size == 0)
         TRY(wf_value_get(decide, run, run->row.input, &asked.value));

@@ -3,6 +3,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/storage/density.h"
 
 enum {
     CHUNK_BYTES = 768,
@@ -99,13 +100,15 @@ static enum pawl_error results_count(struct decide *decide, struct value_cursor 
     counters[RESULT_BYTES] += (uint32_t)(elements.end - elements.at);
     for (; elements.at != elements.end; counters[RESULT_NODES]++)
         TRY(value_next(&elements, &head));
-    if (counters[RESULT_BYTES] + ARRAY_HEAD_BYTES <= VALUE_BYTES_MAX &&
-        counters[RESULT_NODES] < DENSE_VALUE_NODES)
+    const struct value_limits limits = wf_value_limits(decide);
+    const bool is_too_long = counters[RESULT_BYTES] + ARRAY_HEAD_BYTES > limits.bytes_max;
+    if (!is_too_long && counters[RESULT_NODES] < limits.nodes_max)
         return PAWL_OK;
     return wf_fault(decide, PROBLEM_EXPRESSION,
-                    "the loop has collected too much: a value can have at most %zu bytes and %d "
-                    "nodes; let 'collect' keep less, such as 'select($error)' or 'empty'",
-                    VALUE_BYTES_MAX, DENSE_VALUE_NODES);
+                    "the loop has collected too much: a value can have at most %zu %s; let "
+                    "'collect' keep less, such as 'select($error)' or 'empty'",
+                    is_too_long ? limits.bytes_max : limits.nodes_max,
+                    is_too_long ? "bytes" : "nodes during an upgrade");
 }
 
 enum pawl_error wf_collected_space(struct decide *decide, struct run *run, uint32_t number,
@@ -116,7 +119,10 @@ enum pawl_error wf_collected_space(struct decide *decide, struct run *run, uint3
     *space_out = (struct collected_space){
         .result_count = collected.counters[RESULTS],
         .remaining_bytes = VALUE_BYTES_MAX - ARRAY_HEAD_BYTES - collected.counters[RESULT_BYTES],
-        .remaining_nodes = DENSE_VALUE_NODES - 1 - collected.counters[RESULT_NODES]};
+    };
+    space_out->remaining_nodes = wf_takes_dense_values(decide) /* a node takes a byte at least */
+                                     ? space_out->remaining_bytes
+                                     : DENSE_VALUE_NODES - 1 - collected.counters[RESULT_NODES];
     return PAWL_OK;
 }
 

@@ -1,11 +1,13 @@
 #include "workflow/run/state/correction.h"
 
+#include "proto/value/handle.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/state/visit.h"
+#include "workflow/run/storage/density.h"
 
 /* ---- values ---- */
 
@@ -28,12 +30,23 @@ static uint32_t keys_pack(struct bytes map, struct bytes other, struct buffer *o
     return count;
 }
 
+static bool is_any_map(struct bytes value)
+{
+    struct value_handle handle;
+    return (value_handle(value, &handle) ? handle.kind : value_kind_of(value)) == VALUE_MAP;
+}
+
 enum pawl_error wf_lay_over(struct decide *decide, struct bytes before, struct bytes given,
                             struct bytes *after_out)
 {
     struct buffer *out = decide->scratch;
     const size_t begin = out->size;
     *after_out = given;
+    if (is_any_map(before) && is_any_map(given) &&
+        (value_kind_of(before) == VALUE_HANDLE || value_kind_of(given) == VALUE_HANDLE))
+        return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,
+                         "an object that is itself a large member cannot be merged with another; "
+                         "nothing was changed; keep its data under one key");
     if (value_kind_of(before) == VALUE_MAP && value_kind_of(given) == VALUE_MAP) {
         pack_map(out, node_pairs_of(before).left + keys_pack(given, before, NULL));
         /* Members keep their order, so that a later attempt gets the same bytes. */
@@ -47,7 +60,9 @@ enum pawl_error wf_lay_over(struct decide *decide, struct bytes before, struct b
         TRY(wf_scratch_take(decide, begin, after_out));
     }
     if (after_out->size <= VALUE_BYTES_MAX)
-        return PAWL_OK;
+        return value_is_dense(*after_out)
+                   ? wf_value_check(decide, *after_out, &decide->decision->diag)
+                   : PAWL_OK;
     return diag_fail(&decide->decision->diag, PAWL_E_LIMIT, "a value can have at most %zu bytes",
                      VALUE_BYTES_MAX);
 }

@@ -11,6 +11,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/storage/density.h"
 #include "workflow/time/time.h"
 
 enum { NAMES_MAX = 32, TITLE_BYTES_MAX = 512, ARGUMENTS_BYTES_MAX = 64 << 10 };
@@ -353,7 +354,7 @@ enum pawl_error wf_human_output(struct decide *decide, struct bytes value, struc
     TRY(wf_scratch_take(decide, begin, output_out));
     /* The value alone fits the limits. A worker cannot decode an input that exceeds them. */
     struct pawl_diag diag;
-    const enum pawl_error error = value_check(*output_out, NULL, &diag);
+    const enum pawl_error error = wf_value_check(decide, *output_out, &diag);
     if (error != PAWL_E_LIMIT)
         return error;
     return diag_fail(&decide->decision->diag, PAWL_E_LIMIT,

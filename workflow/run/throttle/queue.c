@@ -1,5 +1,6 @@
 #include "workflow/run/throttle/queue.h"
 
+#include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/clauses/limit.h"
 #include "workflow/run/decision/decision.h"
@@ -7,6 +8,7 @@
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/ask.h"
 #include "workflow/run/slots/lanes.h"
+#include "workflow/run/warnings/large_member.h"
 #include "workflow/time/time.h"
 
 /* ---- rows ---- */
@@ -231,12 +233,35 @@ bool wf_queued_is_astray(const struct queues *queues, const struct queued *queue
 static enum pawl_error key_find(struct decide *decide, const struct queues *queues,
                                 struct bytes arguments, struct bytes *key_out)
 {
-    const struct asked asked = {key_namespace(queues->type), arguments};
+    const struct asked asked = {.namespace_name = key_namespace(queues->type), .value = arguments};
     struct bytes value;
     bool is_given = false;
     if (queues->limit.key.size > 0)
         TRY(wf_ask_text(decide, queues->limit.key, asked, &value, &is_given));
     return limit_key_of(is_given ? value : value_null, decide->arena, key_out);
+}
+
+enum pawl_error wf_queue_key_check(struct decide *decide, struct run *run,
+                                   const struct token *token, const struct step_row *step,
+                                   struct bytes arguments)
+{
+    enum { QUOTED_BYTES = 80 };
+    struct queues queues;
+    bool is_limited, is_given;
+    TRY(wf_queues_of(decide, run, step, &queues, &is_limited));
+    if (!is_limited || queues.limit.key.size == 0 || run->reliving != NULL)
+        return PAWL_OK;
+
+    struct bytes key, path = {NULL, 0};
+    const struct asked asked = {key_namespace(queues.type), arguments, &path};
+    TRY(wf_ask_text(decide, queues.limit.key, asked, &key, &is_given));
+    if (path.size == 0)
+        return PAWL_OK;
+    return wf_large_stop(decide, run, token,
+                         (struct doubt){.check = DOUBT_LARGE_MEMBER,
+                                        .expression = utf8_cut(queues.limit.key, QUOTED_BYTES),
+                                        .subject = path,
+                                        .argument = BYTES_LITERAL("key of the limit")});
 }
 
 enum pawl_error wf_queue_join(struct decide *decide, struct queues *queues, struct bytes arguments,

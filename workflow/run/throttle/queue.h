@@ -63,6 +63,11 @@ bool wf_queues_are_clear(const struct decide *decide, const struct queues *queue
 /* The step begins to wait, in the queue of its key. arguments: its own. */
 MUST_USE enum pawl_error wf_queue_join(struct decide *decide, struct queues *queues,
                                        struct bytes arguments, struct step_row *step);
+/* Stops the token if the key of its next step needs a large member. That step would otherwise join
+ * the queue of those without a key, and escape its own limit. */
+MUST_USE enum pawl_error wf_queue_key_check(struct decide *decide, struct run *run,
+                                            const struct token *token, const struct step_row *step,
+                                            struct bytes arguments);
 /* What keeps a step that is ready from leaving. */
 enum queue_hold {
     QUEUE_FREE,   /* nothing but workers, nor has anything else since it came */

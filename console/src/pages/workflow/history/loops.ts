@@ -30,7 +30,6 @@ export function collectedFacts(
 ): [string, string][] {
   return loops.map((loop) => [
     `Results of ${itemName(loop, blocks)}`,
-    `${formatNumber(loop.results)} kept; room for ${formatBytes(loop.remainingBytes)} and ` +
-      plural(loop.remainingNodes, 'node'),
+    `${formatNumber(loop.results)} kept; room for ${formatBytes(loop.remainingBytes)}`,
   ]);
 }
