@@ -44,6 +44,7 @@ static const struct worker_hooks worker_hooks = {
 
 static const struct transfer_hooks transfer_hooks = {
     .upload = upload_start,
+    .upload_again = upload_repeat,
     .download_for_answer = download_for_answer,
     .download_for_call = download_for_call,
     .cancel = transfer_cancel,

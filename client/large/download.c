@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "proto/base/failpoint.h"
 #include "proto/large/summary.h"
 #include "proto/messages/remote_messages.h"
 #include "proto/text/json.h"
@@ -42,6 +43,7 @@ static enum pawl_error member_fetch(void *user, const struct value_handle *handl
         if (error != PAWL_OK)
             return diag_fail(diag, PAWL_E_CORRUPT, "cannot expand chunk %u of a large member",
                              get.index);
+        FAILPOINT("chunk-downloaded");
     }
     return PAWL_OK;
 }

@@ -4,6 +4,7 @@
 
 #include "client/large/transfer.h"
 #include "client/lib/report.h"
+#include "proto/base/failpoint.h"
 #include "proto/messages/remote_messages.h"
 
 enum { UPLOADS_MAX = 5 }; /* of one call, and the setbacks of one member */
@@ -67,6 +68,7 @@ static bool member_upload(struct transfer *transfer, const struct parcel_member 
             futility_tell(transfer);
             return false;
         }
+        FAILPOINT("chunk-uploaded");
     }
     return true;
 }
@@ -84,6 +86,7 @@ static void upload_work(struct transfer *transfer)
         if (!member_upload(transfer, upload->parcel.members[i], &chunk))
             break;
     buffer_done(&chunk);
+    FAILPOINT("upload-ended");
 }
 
 /* ---- on the handle's thread ---- */
@@ -184,4 +187,24 @@ void upload_start(struct pawl *pawl, struct call *call)
     upload->transfer.timeout_ms = call->timeout_ms;
     call->transfer = &upload->transfer;
     transfer_start(pawl, &upload->transfer);
+}
+
+/* A key finds its step in any namespace, but the members were lifted for one. */
+void upload_repeat(struct pawl *pawl, struct call *call, struct reason reason)
+{
+    const struct bytes own = call->parcel.members[0]->namespace_name;
+    const struct bytes needed = value_map_string(reason.values, BYTES_LITERAL("namespace"));
+    if (needed.size == 0 || bytes_equal(needed, own.size > 0 ? own : BYTES_LITERAL("default"))) {
+        call->missing_count++;
+        upload_start(pawl, call);
+        return;
+    }
+
+    struct pawl_diag diag;
+    (void)diag_fail(&diag, PAWL_E_INVALID,
+                    "a large value needs the namespace of its run; nothing was changed; select "
+                    "the namespace %.*s",
+                    (int)needed.size, (const char *)needed.data);
+    answer_set(&pawl->answer, PAWL_E_INVALID, bytes_string(diag.text), bytes_of(NULL, 0), 0);
+    call->answered(pawl, call, &pawl->answer);
 }

@@ -11,5 +11,7 @@
 #include "client/lib/handle.h"
 
 void upload_start(struct pawl *pawl, struct call *call);
+/* After PAWL_E_CHUNKS_MISSING with that reason. */
+void upload_repeat(struct pawl *pawl, struct call *call, struct reason reason);
 
 #endif

@@ -170,8 +170,7 @@ static void answer_give(struct pawl *pawl, const struct client_output *output)
     struct call *call = (struct call *)(uintptr_t)output->token;
     LIST_REMOVE(&pawl->calls, call, link);
     if (output->error == PAWL_E_CHUNKS_MISSING && call->parcel.count > 0) {
-        call->missing_count++;
-        pawl->transfers.hooks->upload(pawl, call);
+        pawl->transfers.hooks->upload_again(pawl, call, output->reason);
         return;
     }
 

@@ -45,6 +45,7 @@ struct user_call;
 /* The functions of client/large/, which itself makes calls. */
 struct transfer_hooks {
     void (*upload)(struct pawl *pawl, struct call *call);
+    void (*upload_again)(struct pawl *pawl, struct call *call, struct reason reason);
     bool (*download_for_answer)(struct pawl *pawl, struct user_call *call,
                                 struct pawl_answer *answer);
     bool (*download_for_call)(struct pawl *pawl, struct user_call *call,

@@ -79,8 +79,8 @@ static void test_the_first_wrong_value_is_reported(void **state)
     pawl_put_null(builder, "\xff");
     builder = expect_error(builder, PAWL_E_INVALID, "the key is not UTF-8");
 
-    pawl_put_format(builder, "large", "%*s", 1 << 20, "");
-    builder = expect_error(builder, PAWL_E_LIMIT, "more than 1048576 bytes");
+    pawl_put_format(builder, "large", "%*s", 64 << 20, "");
+    builder = expect_error(builder, PAWL_E_LIMIT, "more than 67108864 bytes");
     for (int i = 0; i < 1000; i++)
         pawl_put_array(builder, NULL);
     pawl_builder_free(expect_error(builder, PAWL_E_LIMIT, "more than 64 levels"));

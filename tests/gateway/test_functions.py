@@ -106,7 +106,8 @@ def check_the_deepest_signal_can_be_refused(carts, pool):
 
 def check_a_turn_that_cannot_be_stored_is_an_incident(carts):
     carts.start('c')
-    assert carts.turn(carts.take(), START, {'command': 'return', 'value': 'x' * 2**20}) == 'stale'
+    attributes = {'command': 'attributes', 'values': {'note': 'x' * 2**20}}
+    assert carts.turn(carts.take(), START, attributes) == 'stale'
     assert '1 MiB' in carts.request('GET', 'workflows/c').json['incidents'][0]['detail']
 
 

@@ -81,13 +81,15 @@ def test_framing_and_sizes(test):
     assert len(gateway.get(f'{SHOP}/workflows').json['workflows']) == 1
 
     # An oversized body is rejected before it is sent, and a client that sends it still learns why.
-    check_problem(read_response(post(gateway, f'Content-Length: {9 * MIB}')), 413, 'LIMIT', '8 MiB')
-    check_problem(gateway.post(f'{SHOP}/workflows', body=b' ' * (9 * MIB), headers=JSON), 413,
-                  'LIMIT')
-    endless = post(gateway, 'Transfer-Encoding: chunked', body=b'%x\r\n' % (99 * MIB))
+    check_problem(read_response(post(gateway, f'Content-Length: {193 * MIB}')), 413, 'LIMIT',
+                  '64 MiB')
+    check_problem(gateway.post(f'{SHOP}/calls', body=b' ' * (9 * MIB), headers=JSON), 413, 'LIMIT',
+                  '8 MiB')
+    endless = gateway.socket()
+    endless.sendall(f'POST {SHOP}/calls HTTP/1.1\r\nHost: {gateway.address}\r\n'
+                    f'Transfer-Encoding: chunked\r\n\r\n{99 * MIB:x}\r\n'.encode())
     endless.sendall(b' ' * (8 * MIB + 1))
     check_problem(read_response(endless), 413, 'LIMIT')
-    check_problem(start(gateway, 'echo', input='x' * 2 * MIB).response(), 413, 'LIMIT')
     assert start(gateway, 'await', input='x' * (MIB // 2)).response().status == 201
     check_problem(gateway.post(f'{SHOP}/workflows', body='[' * 100000, headers=JSON), 413, 'LIMIT')
     check_problem(gateway.post('/v1/login', {'token': 'x' * 20000}), 413, 'LIMIT', '16 KiB')

@@ -1,13 +1,15 @@
 """Large values over HTTP. Each case compares what comes back with a hash of what it has sent."""
+import http.client
 import json
+import time
 import uuid
 
 import pytest
 from cluster import wait_until
 from contract import Api
-from gateway import Gateway, token_of
+from gateway import Gateway, Response, token_of
 from http_worker import Worker, detach_new
-from large import MIB, TAKES_LARGE, definition, digest, rows
+from large import MIB, TAKES_LARGE, LargeWorker, definition, digest, rows
 from mcp_client import Mcp
 
 JSON = {'Content-Type': 'application/json'}
@@ -16,18 +18,6 @@ SORT_TASK = {'sort': {'call': 'rows.sort',
                       'with': {'rows': '${ .data.rows }', 'team': '${ .data.team }'}}}
 SORT = definition('sort', SORT_TASK)
 PASS = definition('pass', {'keep': {'set': '${ . }'}})
-
-
-class LargeWorker(Worker):
-    def poll(self, slots=1):
-        self.sequence += 1
-        body = {'sequence': self.sequence, 'types': self.types, 'slots': slots, 'waitMs': 200}
-        return self.api.pollSteps(body, workerId=self.id, headers=TAKES_LARGE)['steps']
-
-    def fetch(self, step, **options):
-        held = {key: step[key] for key in ('fence', 'run', 'step')}
-        return self.api.readStepInput(held | {'reference': step['inputReference']},
-                                      workerId=self.id, **options)
 
 
 @pytest.fixture
@@ -49,7 +39,7 @@ def summaries(value):
 
 def wait_for_no_claims(api):
     wait_until('the memory to be released',
-               lambda: api.gateway.metric('share_used{resource="large_value_bytes"}') == 0)
+               lambda: api.gateway.metric('share_used{resource="large_value_bytes"') == 0)
 
 
 def test_a_step_gets_and_returns_whole_values(api):
@@ -136,8 +126,8 @@ def test_repairs_signals_and_detached_steps_take_whole_values(api):
     api.completeStep({'key': detach_new(api, 'scanned'), 'output': value})
     assert digest(api.getWorkflowResult(workflowId='scanned')['output']) == digest(value)
 
-    api.deploy(definition('hear', SORT_TASK,
-                          {'hear': {'listen': {'to': {'one': {'with': {'type': 'hello'}}}}}}))
+    hello = {'with': {'type': 'hello'}, 'correlate': {}}
+    api.deploy(definition('hear', SORT_TASK, {'hear': {'listen': {'to': {'one': hello}}}}))
     api.signalWithStart({'definition': 'hear', 'input': {'data': value | {'team': 'red'}},
                          'event': {'type': 'hello'}}, workflowId='signalled')
     worker = LargeWorker(api, 'rows.sort')
@@ -214,3 +204,92 @@ def test_malformed_large_bodies_are_rejected(api):
         assert words in api.startWorkflow(body=body, headers=JSON, status=status)['detail']
     api.startWorkflow(body=padding, headers={'Content-Type': 'text/plain'}, status=415)
     wait_for_no_claims(api)
+
+
+def begin_start(gateway, size, first, token=None):
+    """Sends the head of a start with a body of that size, and the first bytes of the body."""
+    connection = gateway.socket()
+    connection.sendall(f'POST {gateway.shop}/workflows HTTP/1.1\r\nHost: {gateway.address}\r\n'
+                       f'Authorization: Bearer {token or gateway.token}\r\nPrefer: wait=30\r\n'
+                       f'Content-Type: application/json\r\nContent-Length: {size}\r\n\r\n'.encode()
+                       + first)
+    return connection
+
+
+def response_of(connection):
+    received = http.client.HTTPResponse(connection)
+    received.begin()
+    return Response(received)
+
+
+def test_large_values_have_a_share_of_the_memory(api):
+    gateway, test, first = api.gateway, api.gateway.test, b' ' * 20_000
+
+    def wait_used(mebibytes):
+        wait_until('the claim', lambda: gateway.metric(
+            'share_used{resource="large_value_bytes"') == mebibytes * MIB)
+
+    too_large = response_of(begin_start(gateway, 192 * MIB + 1, b''))
+    assert (too_large.status, too_large.json['reason']) == (413, 'value-too-large')
+    assert response_of(begin_start(gateway, 100 * MIB, first, token='A' * 43)).status == 401
+
+    value = rows(1.5)
+    api.start('pass', 'a', value)
+    uploads = [begin_start(gateway, size * MIB, first) for size in (192, 64)]
+    wait_used(768)
+    assert response_of(begin_start(gateway, 9 * MIB, first)).status == 429
+    result = gateway.send('GET', f'{gateway.shop}/workflows/a/result')
+    gateway.wait_parked(3)
+
+    other = token_of(test, 'other', 'read,start', namespace=test.shop)
+    assert digest(api.getWorkflowResult(workflowId='a', token=other)['output']) == digest(value)
+    assert response_of(begin_start(gateway, 64 * MIB, first, token=other)).status == 429
+
+    for upload in uploads:
+        upload.close()
+    assert digest(result.response().json['output']) == digest(value)
+    wait_used(0)
+
+
+@pytest.mark.slow
+def test_a_slow_client_is_cut_off_only_by_silence(api):
+    gateway = Gateway(api.gateway.test, '--read-timeout', '2s', '--idle-timeout', '2s').start()
+    value = rows(3)
+    body = json.dumps({'definition': 'pass', 'input': value}).encode()
+    connection, silent = (begin_start(gateway, len(body), b'') for _ in range(2))
+    silent.sendall(body[:MIB])
+    for at in range(0, len(body), MIB // 2):
+        connection.sendall(body[at:at + MIB // 2])
+        time.sleep(0.5)
+    assert response_of(silent).status == 408
+
+    received, parts = http.client.HTTPResponse(connection), []
+    received.begin()
+    while part := received.read(MIB // 2):
+        parts.append(part)
+        time.sleep(0.5)
+    assert digest(json.loads(b''.join(parts))['output']) == digest(value)
+
+
+@pytest.mark.slow
+def test_a_value_can_have_64_mebibytes(api):
+    most = 'x' * (64 * MIB - 5)  # MessagePack has five bytes before it
+    assert api.startWorkflow({'definition': 'pass', 'input': most}, headers=WAIT)['output'] == most
+    rejected = api.startWorkflow({'definition': 'pass', 'input': most + 'x'}, status=413)
+    assert (rejected['reason'], rejected['values']) == ('value-too-large', {'limit': 64 * MIB})
+
+    run = api.start('sort', 'a', {'data': {'team': 'red', 'rows': []}})
+    worker = LargeWorker(api, 'rows.sort')
+    [result] = worker.report_all([(worker.take(), {'output': most + 'x'})])
+    assert result['code'] == 'OK' and '64 MiB' in result['detail']
+    assert 'cannot be stored' in json.dumps(api.getRun(run=run)['incidents'])
+
+
+@pytest.mark.slow
+def test_a_step_passes_50_megabytes(api):
+    value = rows(48)
+    run = api.start('sort', 'a', {'data': {'team': 'red', 'rows': value}})
+    worker = LargeWorker(api, 'rows.sort')
+    step = worker.take()
+    assert worker.report(step, output=worker.fetch(step)['input']['rows'][::-1]) == 'OK'
+    assert digest(api.getRunResult(run=run)['output'][::-1]) == digest(value)

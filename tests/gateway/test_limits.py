@@ -18,8 +18,7 @@ def test_sizes(test):
     gateway = open_shop(test)
     shop = gateway.shop
     call = {'method': 'GET', 'path': 'workflows/absent/result'}
-    for path, value, limit, status in ((f'{shop}/workflows', {'definition': 'echo'}, 8 * MIB, 201),
-                                       (f'{shop}/calls', {'calls': [call]}, 8 * MIB, 200),
+    for path, value, limit, status in ((f'{shop}/calls', {'calls': [call]}, 8 * MIB, 200),
                                        ('/v1/login', {'token': gateway.token}, 16 * KIB, 204)):
         body = json.dumps(value).encode().ljust(limit)
         # http.client sends an iterator in chunks.
@@ -27,7 +26,7 @@ def test_sizes(test):
             assert gateway.post(path, body=framed(body), headers=JSON).status == status
             check_problem(gateway.post(path, body=framed(body + b' '), headers=JSON), 413, 'LIMIT')
     declared = send(gateway, f'POST {shop}/workflows HTTP/1.1', 'Host: localhost',
-                    f'Content-Length: {8 * MIB + 1}')
+                    f'Content-Length: {192 * MIB + 1}')
     check_problem(read_response(declared), 413, 'LIMIT')
 
     def nested(depth):

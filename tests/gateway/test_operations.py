@@ -11,6 +11,7 @@ from cluster import SUPPORT, wait_until
 from contract import Api
 from gateway import Gateway
 from http_worker import Worker, detach_new, offer_form, open_task, serve
+from large import LargeWorker, definition, rows
 from stats import Stats
 from stranger import pack
 
@@ -904,6 +905,16 @@ def submit_and_reassign(api):
     assert api.releaseOpenTask(**task)['state'] == 'open'
 
 
+def pass_a_large_value(api):
+    api.deploy(definition('weigh', {'weigh': {'call': 'weigh', 'with': {'rows': '${ . }'}}}))
+    run = api.start('weigh', 'weighed', rows(1.1))
+    worker = LargeWorker(api, 'weigh')
+    step = worker.take()
+    worker.report(step, output=worker.fetch(step)['input']['rows'])
+    worker.leave()
+    api.getLargeValue(run=run, valueId=api.getRun(run=run)['output']['$large']['id'])
+
+
 def response_fields(document):
     """Returns the fields of the schemas whose names the gateway maps from the cluster's."""
     fragments = pathlib.Path(SUPPORT).parents[2].glob('programs/gateway/api/*.yaml')
@@ -957,6 +968,7 @@ def test_every_operation(test):
     submit_and_reassign(api)
     call_the_rest_with_examples(api)
     pass_a_file(api)
+    pass_a_large_value(api)
     warn_from_a_connector(test, api)
     restore_paused(test, api, cluster.nodes[0])
 

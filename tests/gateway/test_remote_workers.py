@@ -258,7 +258,7 @@ def check_a_session_belongs_to_its_namespace(shop):
 def check_one_bad_report_does_not_affect_the_others(shop):
     worker = shop.serve('bad', **AT_MOST_ONCE)
     outputs = [
-        json.dumps('x' * (2 << 20)),
+        '[' * 65 + json.dumps('x' * (2 << 20)) + ']' * 65,
         '[' * 300 + ']' * 300,
         '{"a": 1, "a": "}]"}',
         '"\\ud800"',
@@ -290,12 +290,10 @@ def check_an_undeliverable_result_is_final_and_keeps_its_compensation(shop):
     metadata = {'pawl': {'compensate': {'call': 'lost.undo'}}}
     worker = shop.serve('lost', catch=RETRY, metadata=metadata)
     shop.start('lost', 3)
-    large, invalid, unsent = worker.take(3)
-    oversized = {'reports': [report_of(unsent, output='x' * (8 << 20))]}
-    assert worker.post('reports', json=oversized).status == 413
+    deep, invalid, unsent = worker.take(3)
     error = {'title': 'Undeliverable result', 'retryable': False}
     for report in (
-        report_of(large, output='x' * (2 << 20)),
+        report_of(deep, output=json.loads('[' * 65 + ']' * 65)),
         report_of(invalid, output=float('nan')),
         report_of(unsent, 'failed', error=error),
     ):

@@ -664,7 +664,7 @@ components:
                  step-running, limit, timer, event, retry, incident, paused, yielding,
                  child-workflow, queued, run-limit, delayed,
                  compensation, failed, detached, human-task, draining,
-                 unknown-outcomes]
+                 unknown-outcomes, workers-too-old]
           x-from: because
           x-values:
             nobody-serves: no-worker

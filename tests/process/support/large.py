@@ -4,6 +4,8 @@ import json
 import random
 from typing import Any
 
+from http_worker import Worker
+
 MIB = 1 << 20
 TAKES_LARGE = {'Pawl-Large-Values': 'true'}
 
@@ -22,3 +24,17 @@ def digest(value: object) -> str:
 def definition(name: str, *tasks: dict[str, Any]) -> str:
     document = {'dsl': '1.0.3', 'namespace': 'shop', 'name': name, 'version': '1.0.0'}
     return json.dumps({'document': document, 'do': tasks})
+
+
+class LargeWorker(Worker):
+    """Takes steps whose input is omitted."""
+
+    def poll(self, slots: int = 1) -> Any:
+        self.sequence += 1
+        body = {'sequence': self.sequence, 'types': self.types, 'slots': slots, 'waitMs': 200}
+        return self.api.pollSteps(body, workerId=self.id, headers=TAKES_LARGE)['steps']
+
+    def fetch(self, step: dict[str, Any], **options: Any) -> Any:
+        held = {key: step[key] for key in ('fence', 'run', 'step')}
+        return self.api.readStepInput(held | {'reference': step['inputReference']},
+                                      workerId=self.id, **options)
