@@ -45,7 +45,8 @@ RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-ins
         binutils ccache libc6-dev make ninja-build pkgconf libbrotli-dev libcsv-dev libexpat1-dev \
         libcurl4-openssl-dev libgnutls28-dev libjansson-dev liblmdb-dev libmicrohttpd-dev \
         libmsgpack-dev libnng-dev libonig-dev librdkafka-dev libseccomp-dev libsodium-dev libssl-dev \
-        libxxhash-dev libyaml-dev libzstd-dev zlib1g-dev libcjose-dev libmariadb-dev libpq-dev
+        libxxhash-dev libyaml-dev libzstd-dev zlib1g-dev libcjose-dev libmariadb-dev libpq-dev \
+        libutf8proc-dev
 RUN scripts/install-toolchains gcc cmake
 COPY CMakeLists.txt ./
 COPY cmake cmake

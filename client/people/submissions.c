@@ -14,7 +14,8 @@ static enum pawl_error page_ask(struct pawl *pawl, enum request_kind kind,
     TRY(options_take(&page, sizeof page, list, diag));
     const struct msg_tasks message = {.namespace_name = question_namespace(pawl),
                                       .limit = page.limit,
-                                      .after = bytes_of(page.after, page.after_bytes)};
+                                      .after = bytes_of(page.after, page.after_bytes),
+                                      .words = bytes_string(page.query)};
     const struct question question = {
         .kind = kind, .message = &message, .timeout_ms = pawl->timeout_ms};
     return question_wait(pawl, &question, answer_out, diag);

@@ -47,7 +47,7 @@ ARROWS = {
                         "workflow/rows", "workflow/run", "workflow/tasks", "workflow/schema"], []),
     "workflow/query": (["proto", "workflow/time", "workflow/expression", "workflow/definition",
                         "workflow/rows", "workflow/gate", "workflow/filter", "workflow/run",
-                        "workflow/dispatch"], []),
+                        "workflow/dispatch"], ["utf8proc"]),
     "workflow/privacy": (["proto", "workflow/definition", "workflow/filter", "workflow/query"], []),
     "workflow": (["proto", "workflow/expression", "workflow/definition", "workflow/rows",
                   "workflow/gate", "workflow/run", "workflow/tasks", "workflow/query",
@@ -157,6 +157,7 @@ LIBRARIES = {
     "gnutls": (r"/gnutls/", ["-lgnutls"]),
     "xxhash": (r"/xxh(ash|3)\.h$", []),
     "oniguruma": (r"/onig\w*\.h$", ["-lonig"]),
+    "utf8proc": (r"/utf8proc\.h$", ["-lutf8proc"]),
     "openssl": (r"/openssl/", ["-lcrypto"]),
     "zlib": (r"/z(lib|conf)\.h$", ["-lz"]),
     "brotli": (r"/brotli/", ["-lbrotlidec"]),
@@ -190,6 +191,7 @@ ALLOWED_SYMBOLS = {
     "workflow": r"malloc|calloc|realloc|free|mem(cpy|move|set|cmp|chr|mem|rchr)"
     r"|str(len|cat|cpy|cmp|ncmp|chr|rchr|str|tod|spn|cspn|nlen)"
     r"|qsort|bsearch|abort|__assert_fail|__stack_chk_fail|OnigEncodingUTF8"
+    r"|utf8proc_(iterate|decompose_char|get_property|encode_char)"
     r"|__(mem(cpy|move|set)|snprintf|vsnprintf|strcat|strncat|stpcpy|strcpy|strncpy)_chk|v?snprintf"
     r"|__isoc99_sscanf|_GLOBAL_OFFSET_TABLE_"
     r"|(f?abs|floor|ceil|trunc|round|rint|nearbyint|sqrt|cbrt|pow|exp|log|fmod|frexp|ldexp|modf"

@@ -86,6 +86,18 @@ FILLING = """
   - fill: {call: pawl.human, with: {title: Fill, users: [tom]}, export: {as: '{r: .value}'}}
 """
 
+CLOSING = """
+  - either:
+      fork:
+        compete: true
+        branches:
+          - review: {call: pawl.human, with: {title: Review, users: [mia]}}
+          - veto:
+              call: pawl.human
+              with: {title: Veto, users: [tom], form: {properties: {approved: {type: boolean}}}}
+  - rest: {wait: P1D}
+"""
+
 WITHDRAWING = """
   - body:
       try:
@@ -130,6 +142,15 @@ class Office:
 
     def page(self):
         return self.api.getRequest(id=self.id, token=self.ada)
+
+    def found(self, token, words):
+        return len(self.api.listHumanTasks(decided='true', q=words, token=token)['tasks'])
+
+    def closure(self, token, task_id):
+        """Returns the values of the error for a closed task, without the time."""
+        problem = self.api.getHumanTask(taskId=task_id, token=token, status=404)
+        assert problem['reason'] == 'task-not-found'
+        return {key: value for key, value in problem.get('values', {}).items() if key != 'at'}
 
     def pawl(self, *words):
         return self.test.pawl_ok(*words, '-o', 'json', namespace='shop').json
@@ -227,10 +248,19 @@ def test_a_past_decision_opens_only_for_its_decider(office):
     office.edit(amount=952)
     assert office.page()['fields'] == {'amount': 952}
     page = office.api.getHumanTask(taskId=task, decided='true', token=office.mia)['request']
-    assert not page.get('fields') and not page.get('changes') and len(page['decisions']) == 1
+    assert (page['fields'], len(page['decisions'])) == ({'amount': 119}, 1)
+    assert not page.get('changes')
+    assert [office.found(office.mia, words) for words in ('119.00', '952')] == [1, 0]
     assert page['changedSinceDecision'] and 'changedSinceDecision' not in office.page()
 
-    # The page follows the version of the run.
+    # An amount keeps the currency in which it was decided.
+    priced = office.source.replace('{amount: {}}, d', '{amount: {x-currency: USD}}, d')
+    office.api.deploy(priced.replace("version: '1.0.0'", "version: '1.0.1'"))
+    office.pawl('wf', 'migrate', office.id, '--to', '1.0.1')
+    page = office.api.getHumanTask(taskId=task, decided='true', token=office.mia)['request']
+    assert page['fieldSchemas'] == {'amount': {}} != office.page()['fieldSchemas']
+
+    # The version of the run decides what is visible.
     closed = office.source.replace('record: r, fields: {amount: {}}, decisions: true, ', '')
     office.api.deploy(closed.replace("version: '1.0.0'", "version: '1.1.0'"))
     office.pawl('wf', 'migrate', office.id, '--to', '1.1.0')
@@ -277,6 +307,85 @@ def test_the_page_lists_missed_deadlines_with_its_decisions(office):
                                          token=office.ada)['id']
     wait_until('the last task', lambda: office.api.listHumanTasks(token=office.tom)['tasks'])
     assert 'missedDeadlines' not in office.page()
+
+
+def test_a_decision_keeps_what_its_task_showed_and_took(office):
+    office.submit(REVIEW)
+    office.edit(iban='renewed')
+    task = office.answer(office.mia, data={'fee': 12.5, 'for': 'Émile'})['id']
+    office.edit(iban='later')
+
+    decided = office.api.getHumanTask(taskId=task, decided='true', token=office.mia)
+    assert (decided['show'], decided['data']) == ('renewed', {'fee': 12.5, 'for': 'Émile'})
+    assert [office.found(office.mia, words) for words in ('emile 12,50', 'later')] == [1, 0]
+
+    task = office.answer(office.tom, data='x' * 20_000)['id']
+    decided = office.api.getHumanTask(taskId=task, decided='true', token=office.tom)
+    assert decided['truncated'] and 'data' not in decided
+
+
+def test_a_closed_task_names_its_cause_to_its_candidates(office):
+    def closed_by(action):
+        office.id = office.api.submitRequest({'definition': 'invoice', 'input': {}},
+                                             token=office.ada)['id']
+        task = office.task(office.mia)['id']
+        assert office.api.getHumanTask(taskId=office.id, token=office.mia)['id'] == task
+        action()
+        assert office.closure(office.tom, task) == {}
+        assert office.closure(office.mia, office.id) == office.closure(office.mia, task)
+        return office.closure(office.mia, task)
+
+    def veto():
+        office.answer(office.tom, data={'approved': False})
+
+    office.submit(CLOSING, 'withdraw: true')
+    office.withdraw()
+    assert closed_by(office.withdraw) == {'cause': 'withdrawn'}
+    assert closed_by(lambda: office.answer(office.mia)) == {'cause': 'answered', 'user': 'mia'}
+    assert closed_by(veto) == {'cause': 'other-answer', 'user': 'tom', 'answer': False}
+    for words, cause in ((['cancel'], 'cancelled'), (['terminate'], 'cancelled'),
+                         (['skip', '--task', 'review'], 'operator')):
+        assert closed_by(lambda words=words: office.pawl('wf', *words, office.id)) == {
+            'cause': cause}
+
+    hidden = office.source.replace('decisions: true, ', '')
+    office.api.deploy(hidden.replace("version: '1.0.0'", "version: '1.1.0'"))
+    assert closed_by(veto) == {'cause': 'other-answer'}
+
+
+def test_only_the_last_candidates_learn_that_time_ran_out(office):
+    office.submit(MISSING)
+    wait_until('the last task', lambda: office.api.listHumanTasks(token=office.tom)['tasks'])
+    history = office.api.getRunHistory(run=office.id)['events']
+    own, raced, lost, _ = (each['detail'] for each in history
+                           if each['event'] == 'human-task-opened')
+    for task in (own, raced):
+        assert office.closure(office.mia, task) == {'cause': 'deadline'}
+
+    office.api.reassignOpenTask({'users': ['tom']}, taskId=lost)
+    office.pawl('wf', 'cancel', office.id)
+    assert office.closure(office.mia, lost) == {}
+    assert office.closure(office.tom, lost) == {'cause': 'cancelled'}
+
+
+def test_a_claim_lapses_with_its_credential(office):
+    office.submit(REVIEW.replace('[mia, ada]', '[mia, tom]'))
+    task = office.task(office.mia)
+    office.api.claimHumanTask(taskId=task['id'], token=office.tom)
+    assert office.answer(office.mia, task, status=409)['reason'] == 'task-claimed'
+
+    office.api.revokeCredential(name='tom')
+    assert 'claimedBy' not in office.task(office.mia) | office.page()['holders'][0]
+    office.answer(office.mia, task)
+
+
+def test_a_request_says_that_it_waits_for_an_operator(office):
+    office.submit("\n  - fail: {set: '${ error(\"no rate\") }'}\n")
+    [listed] = office.api.listRequests(token=office.ada)['requests']
+    assert listed['stalled'] and 'no rate' not in json.dumps(office.page())
+
+    office.pawl('wf', 'skip', office.id)
+    assert 'stalled' not in office.page()
 
 
 def step_take(office, kind):

@@ -376,6 +376,22 @@ def test_a_run_finds_a_person_who_is_signed_out(test):
     expect(browser.request('GET', '/v1/whoami'), 401)
 
 
+def test_a_claim_outlasts_a_session_but_not_a_block(test):
+    provider = Provider(test).start()
+    _, gateway = open_shop(test, provider, login=login_of(session='4s'))
+    api, ann = Api(gateway), Browser(gateway)
+    api.deploy(REFUND.replace("'${ $workflow.startedBy }'", 'nobody'))
+    api.startWorkflow({'definition': 'refund'})
+    [task] = api.listHumanTasks()['tasks']
+    ann.finish(provider.authorize(ann.begin(), 'ann', groups=['finance']))
+    expect(ann.request('POST', f'{SHOP}/tasks/{task["id"]}/claim'), 200)
+
+    wait_until('the session to end', lambda: 'sso:ann' not in test.pawl_ok('auth', 'issued').out)
+    assert api.claimHumanTask(taskId=task['id'], status=409)['values'] == {'user': 'sso:ann'}
+    test.pawl_ok('auth', 'delete', 'sso:ann')
+    assert api.claimHumanTask(taskId=task['id'])['state'] == 'claimed'
+
+
 def test_a_login_that_does_not_add_up_starts_no_session(test):
     provider = Provider(test).start()
     sso, gateway = open_shop(test, provider, login=login_of(session='1s'))

@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <stdio.h>
 
+#include "workflow/query/people/closed_task.h"
 #include "workflow/query/people/directory.h"
 #include "workflow/query/people/request_view.h"
 #include "workflow/query/people/task_search.h"
@@ -13,7 +14,6 @@
 #include "workflow/run/state/human.h"
 
 enum { PAGE_DEFAULT = 50, PAGE_MAX = 1000, EXCLUDED_MAX = 1000, STREAMS_MAX = 1000 };
-enum { SEARCH_COST_MAX = 16 << 20 };
 
 static enum pawl_error task_find(struct query *query, struct bytes space, struct id128 run,
                                  uint32_t number, struct open_task *found)
@@ -42,16 +42,38 @@ static bool is_listed(const struct msg_tasks *asked, enum verb verb, const struc
     return wf_human_standing(task, &asked->viewer) == HUMAN_CANDIDATE;
 }
 
+/* The link in a notice has only the ID of the run, which stands for the viewer's last task. */
+static enum pawl_error id_resolve(struct query *query, const struct msg_tasks *asked,
+                                  struct id128 *run_out, uint32_t *number_out)
+{
+    struct query_run run;
+    *number_out = 0;
+    if (asked->is_decided || !id128_parse(asked->id, &run.id)) {
+        if (!wf_human_id_parse(asked->id, run_out, number_out))
+            *number_out = 0;
+        return PAWL_OK;
+    }
+
+    *run_out = run.id;
+    const enum pawl_error error = find_header(&query->rows, run.id, &run.row);
+    if (error != PAWL_OK || !bytes_equal(run.row.namespace_name, asked->namespace_name))
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    return last_task_find(query, &run, &asked->viewer, number_out);
+}
+
 static enum pawl_error one_show(struct query *query, const struct msg_tasks *asked)
 {
     struct open_task found = {.step = NULL};
     struct id128 run;
     uint32_t number;
-    const bool is_id = wf_human_id_parse(asked->id, &run, &number);
+    TRY(id_resolve(query, asked, &run, &number));
+    const bool is_id = number != 0;
     if (is_id && asked->is_decided)
         return task_decided_show(query, asked, run, number);
     if (is_id)
         TRY(task_find(query, asked->namespace_name, run, number, &found));
+    if (found.step == NULL && bytes_equal(found.run.row.namespace_name, asked->namespace_name))
+        return closed_task_fail(query, &found.run, number, &asked->viewer);
     if (found.step == NULL)
         return wf_human_admit(HUMAN_STRANGER, &query->reason, query->diag);
     TRY(wf_human_admit(wf_human_standing(&found.task, &asked->viewer), &query->reason,
@@ -147,7 +169,7 @@ struct merge {
     size_t count;
     struct bytes after; /* empty on the first page */
     uint8_t last[INBOX_TAIL_BYTES];
-    struct task_search search;
+    struct word_search search;
     struct directory directory; /* for an operator */
 };
 
@@ -277,15 +299,16 @@ static enum pawl_error page_show(struct query *query, const struct msg_tasks *as
                                                      : asked->limit;
     struct buffer *out = query->scratch;
     const size_t begin = out->size;
-    struct merge merge = {.verb = verb, .search = {.words = asked->words}};
+    struct merge merge = {.verb = verb};
     struct bytes tasks = {NULL, 0};
     char next[2 * INBOX_TAIL_BYTES + 1];
     uint32_t count = 0, excluded_count = 0;
+    TRY(word_search_init(query, asked->words, &merge.search));
     TRY(merge_open(query, asked, &merge));
     if (verb == VERB_CONTROL && merge_first(&merge) != NULL)
         TRY(directory_read(query, &merge.directory));
     while (merge_first(&merge) != NULL && count < limit && excluded_count < EXCLUDED_MAX &&
-           merge.search.cost < SEARCH_COST_MAX && query->arena->used < ARENA_BYTES_MAX / 2 &&
+           !word_search_is_spent(&merge.search) && query->arena->used < ARENA_BYTES_MAX / 2 &&
            out->size - begin < VALUE_BYTES_MAX) {
         bool is_shown = false;
         TRY(merge_take(query, asked, &merge, &is_shown));

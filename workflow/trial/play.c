@@ -18,6 +18,7 @@
 #include "workflow/rows/shelf.h"
 #include "workflow/trial/agenda.h"
 #include "workflow/trial/answer.h"
+#include "workflow/trial/mismatch.h"
 #include "workflow/trial/outside.h"
 #include "workflow/trial/trail.h"
 
@@ -413,8 +414,13 @@ static enum pawl_error call_answer(struct play *play, struct call *call)
                               .session = call->session};
     call->is_over = true;
     play->played->response = answer->node;
-    if (call->handout.fence.index == 0)
-        return human_answer(play, call);
+    if (call->handout.fence.index == 0) {
+        const enum pawl_error error = human_answer(play, call);
+        if (error == PAWL_E_INVALID)
+            mismatch_of_answer_note(play->decision.reason, call->played_step, play->arena,
+                                    play->played);
+        return error;
+    }
     if (answer->is_lost) {
         command.session = (struct id128){{0}};
         command.lease.session = call->session;
@@ -606,6 +612,8 @@ static enum pawl_error run(struct play *play)
     }
     if (!play->has_ended)
         play->played->end = PLAYED_ENDLESS;
+    if (play->played->end == PLAYED_FAILED && play->played->path.count == 0)
+        mismatch_of_input_note(play->definition, play->scenario->input, play->arena, play->played);
     const bool is_asked = play->scenario->expected.attributes.size > 0;
     return is_asked ? ask(play, REQUEST_SHOW, &play->played->shown) : PAWL_OK;
 }

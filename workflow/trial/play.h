@@ -49,6 +49,8 @@ struct played {
     struct names replies;                /* values */
     struct names incidents, causes; /* of the open incidents: pointers, and details as values */
     struct bytes response; /* PLAYED_REJECTED: the node of the mock that caused it, or empty */
+    /* The values of `schema-mismatch`, if the input or the answer to `task` has ended the play. */
+    struct bytes mismatch;
     bool is_cancelled;
     bool has_doubt; /* one of its incidents was about a doubtful value */
     uint64_t took_us;

@@ -264,7 +264,9 @@ components:
             scenario with `cancel` or `stop`.
         output: { description: 'The output, if the run completed.' }
         error: { description: 'The problem object, if the run failed.' }
-        task: { type: string, description: The task with the incident or the unanswered step. }
+        task:
+          type: string
+          description: The task with the incident, the unanswered step or the `mismatch`.
         message: { type: string, description: The cause of the incident or of the wait. }
         path:
           type: array
@@ -291,6 +293,10 @@ components:
           type: array
           items: { type: string }
           description: Its current tasks, with the status `blocked`, `open` or `incident`.
+        mismatch:
+          description: >-
+            The values of the reason `schema-mismatch`, if the input or the answer to `task` does
+            not fit its form.
     TestStep:
       type: object
       required: [type, input, compensation]

@@ -21,7 +21,7 @@ paths:
         - $ref: '#/components/parameters/After'
         - name: q
           in: query
-          description: Only the tasks that show the caller all of these words, in any letter case.
+          description: Only the tasks that show all of these words, ignoring case and accents.
           schema: {type: string, maxLength: 256}
         - name: decided
           in: query
@@ -39,6 +39,9 @@ paths:
       tags: [workflows]
       summary: Get a human task with its data and its form
       x-permission: work
+      description: >-
+        The ID of a run stands for the caller's last task in it. A closed task fails with 404, and
+        the error names the cause.
       parameters:
         - &namespace {$ref: '#/components/parameters/Namespace'}
         - &task
@@ -161,6 +164,11 @@ components:
           $ref: '#/components/schemas/PastDecision'
         revision: {type: string, description: Changes with the shown values. A list omits it.}
         lineage: {type: string, description: A task that replaces this one has the same.}
+        data: {description: What the caller entered into a completed task. A list omits it.}
+        dataSchemas: {description: The JSON Schema of each member of `data`.}
+        truncated:
+          type: boolean
+          description: Present if `show`, `data` or `dataSchemas` was too large to keep.
       example: &example
         {id: *id, namespace: shop, title: Refund 40 for o-7, openedAt: '2026-12-01T09:00:00.000Z'}
     PastDecision:

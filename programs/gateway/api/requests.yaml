@@ -5,8 +5,9 @@ paths:
       tags: [workflows]
       summary: List the forms from which the caller can submit a request
       x-permission: request
-      parameters: &listing
-        - name: namespace
+      parameters:
+        - &any-namespace
+          name: namespace
           in: path
           required: true
           description: The namespace, or `-` for all in which the caller may submit requests.
@@ -44,10 +45,17 @@ paths:
       tags: [workflows]
       summary: List the caller's own requests, newest first
       x-permission: request
-      parameters: *listing
+      parameters:
+        - *any-namespace
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/After'
+        - name: q
+          in: query
+          description: Only the requests that show all of these words, ignoring case and accents.
+          schema: {type: string, maxLength: 256}
       responses:
         '200':
-          description: A page.
+          description: A page, which can be short or empty although `next` is not null.
           content: {application/json: {schema: {$ref: '#/components/schemas/SubmittedRequestList'}}}
         default: {$ref: '#/components/responses/Problem'}
     post:
@@ -200,6 +208,7 @@ components:
         before: {description: The previous value.}
         after: {description: The new value.}
         byOperator: {type: boolean, description: Present if an operator edited the data.}
+        restored: {type: boolean, description: Present if a return brought an earlier value back.}
       example: {field: total, changedAt: '2026-12-01T10:00:00.000Z', before: 900, after: 700}
     RequestDetails:
       type: object
@@ -216,7 +225,10 @@ components:
           finishedAt: {type: string, format: date-time}
           outcome: {description: The declared fields of the output of a completed run.}
           requestedBy: {type: string}
-          fields: {description: The current values of the declared fields. A list omits it.}
+          fields:
+            description: >-
+              The values of the declared fields, for a past decider as of the decision. A list omits
+              it.
           fieldSchemas: {description: 'The JSON Schema of each of those fields, in order.'}
           decisions:
             type: array
@@ -240,6 +252,7 @@ components:
           changedSinceDecision:
             type: boolean
             description: For a past decider, a declared field has since changed.
+          stalled: {type: boolean, description: Present while the run waits for an operator.}
       example:
         {id: *id, namespace: shop, definition: laptop, title: Small laptop, status: running,
          submittedAt: '2026-12-01T09:00:00.000Z', requestedBy: employee, fields: {model: Small}}

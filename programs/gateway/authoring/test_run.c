@@ -78,8 +78,9 @@ static enum pawl_error scenario_run(struct job *job, const struct scenarios *sce
     for (size_t i = first; i < findings->count && !has_positions; i++)
         findings->finding[i].diag.line = 0;
     const char *member = result_member(&played);
-    const bool has_task =
-        (played.end == PLAYED_ASKS || played.end == PLAYED_UNANSWERED) && played.task.size > 0;
+    const bool has_task = (played.end == PLAYED_ASKS || played.end == PLAYED_UNANSWERED ||
+                           played.mismatch.size > 0) &&
+                          played.task.size > 0;
     const struct counted map = counted_map(out);
     pack_pair_string(out, "scenario", scenarios->scenario[number].name);
     pack_text(out, "passed");
@@ -94,6 +95,7 @@ static enum pawl_error scenario_run(struct job *job, const struct scenarios *sce
     }
     if (has_task)
         pack_pair_string(out, "task", played.task);
+    pack_optional_value(out, "mismatch", played.mismatch);
     names_pack("path", &played.path, out);
     names_pack("unfinished", &played.unfinished, out);
     names_pack("waiting", &played.waiting, out);

@@ -22,7 +22,8 @@ void route_submit_request(struct request *request)
 
 void route_list_requests(struct request *request)
 {
-    const struct pawl_list page = route_page(request);
+    struct pawl_list page = route_page(request);
+    page.query = request_text(request, "q");
     REQUEST_CALL(request, request_relay, pawl_request_list, &page);
 }
 

@@ -595,8 +595,12 @@ const (
 // HumanTask is a schema of the HTTP API.
 type HumanTask struct {
 	// The user who has reserved the task.
-	ClaimedBy string        `json:"claimedBy,omitempty"`
-	Decision  *PastDecision `json:"decision,omitempty"`
+	ClaimedBy string `json:"claimedBy,omitempty"`
+	// What the caller entered into a completed task. A list omits it.
+	Data json.RawMessage `json:"data,omitempty"`
+	// The JSON Schema of each member of "data".
+	DataSchemas json.RawMessage `json:"dataSchemas,omitempty"`
+	Decision    *PastDecision   `json:"decision,omitempty"`
 	// When the task times out.
 	DueAt *time.Time `json:"dueAt,omitempty"`
 	// The JSON Schema of the decision. A list omits it.
@@ -618,6 +622,8 @@ type HumanTask struct {
 	// The data to show. A list omits it.
 	Show  json.RawMessage `json:"show,omitempty"`
 	Title string          `json:"title"`
+	// Present if "show", "data" or "dataSchemas" was too large to keep.
+	Truncated bool `json:"truncated,omitempty"`
 }
 
 // HumanTaskChange is a schema of the HTTP API.
@@ -688,6 +694,8 @@ type MigrateRequest struct {
 	Input any `json:"input,omitempty"`
 	// Keep the approved values that "onMigrate" would change.
 	KeepApproved bool `json:"keepApproved,omitempty"`
+	// Migrate although a field that has become required has no value.
+	LeaveEmpty bool `json:"leaveEmpty,omitempty"`
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
 	// Give pending compensations the arguments that the target version computes.
@@ -697,8 +705,10 @@ type MigrateRequest struct {
 	// Accept that a new child workflow repeats work that the old one did and that was not
 	// compensated, under new idempotency keys. In a retry, also accept that a step is sent again
 	// although its service accepted it, or although it may run at most once.
-	Repeat  bool    `json:"repeat,omitempty"`
-	TaskMap TaskMap `json:"taskMap,omitempty"`
+	Repeat bool `json:"repeat,omitempty"`
+	// Migrate although the run has passed the place of a new approval.
+	SkipApprovals bool    `json:"skipApprovals,omitempty"`
+	TaskMap       TaskMap `json:"taskMap,omitempty"`
 	// A change to "$context", before the updates of "onMigrate".
 	Variables any `json:"variables,omitempty"`
 	// The target version.
@@ -858,7 +868,7 @@ type RequestDetails struct {
 	Definition string            `json:"definition"`
 	// The JSON Schema of each of those fields, in order.
 	FieldSchemas json.RawMessage `json:"fieldSchemas,omitempty"`
-	// The current values of the declared fields. A list omits it.
+	// The values of the declared fields, for a past decider as of the decision. A list omits it.
 	Fields     json.RawMessage `json:"fields,omitempty"`
 	FinishedAt *time.Time      `json:"finishedAt,omitempty"`
 	ID         string          `json:"id"`
@@ -869,10 +879,12 @@ type RequestDetails struct {
 	Outcome     json.RawMessage `json:"outcome,omitempty"`
 	RequestedBy string          `json:"requestedBy,omitempty"`
 	// Oldest first; present with "decisions".
-	Returns     []RequestReturn `json:"returns,omitempty"`
-	Status      string          `json:"status"`
-	SubmittedAt *time.Time      `json:"submittedAt"`
-	Title       string          `json:"title"`
+	Returns []RequestReturn `json:"returns,omitempty"`
+	// Present while the run waits for an operator.
+	Stalled     bool       `json:"stalled,omitempty"`
+	Status      string     `json:"status"`
+	SubmittedAt *time.Time `json:"submittedAt"`
+	Title       string     `json:"title"`
 	// The fields were too large, or earlier decisions or changes are missing.
 	Truncated bool `json:"truncated,omitempty"`
 }
@@ -888,6 +900,8 @@ type RequestFieldChange struct {
 	ByOperator bool       `json:"byOperator,omitempty"`
 	ChangedAt  *time.Time `json:"changedAt"`
 	Field      string     `json:"field"`
+	// Present if a return brought an earlier value back.
+	Restored bool `json:"restored,omitempty"`
 }
 
 // RequestMissedDeadline is a schema of the HTTP API.

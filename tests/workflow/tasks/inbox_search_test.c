@@ -18,7 +18,8 @@
     "      show: { note: '${ .note }', scan: { $file: test/abc987, name: hotel.pdf } }\n"          \
     "      form: { properties: { approved: { type: boolean }, fee: {} } }\n"                       \
     "      defaults: { fee: '${ if .n == 1 then 7300 else null end }' }\n"
-#define PAGE ", fields: { city: {}, legs: { items: { properties: { fare: {} } } } }"
+#define PAGE                                                                                       \
+    ", fields: { city: {}, legs: { items: { properties: { fare: { x-currency: EUR } } } } }"
 #define ZURICH                                                                                     \
     "{\"n\": 1, \"city\": \"Zürich\", \"note\": \"urgent\", \"salary\": \"secret\","               \
     " \"legs\": [{\"fare\": 84.5, \"margin\": \"hidden\"}]}"
@@ -79,8 +80,15 @@ static void test_a_search_reads_only_what_the_task_shows(void **state)
     const char *id = submit(ZURICH);
     (void)submit("{\"n\": 2}");
 
-    const char *const shown[] = {
-        "no1", "ZÜR", " urgent\tjourney  REX ", "84.5 hotel", "84,50 7,300.00 7.300", id};
+    const char *const shown[] = {"no1",
+                                 "ZÜR",
+                                 "zurich",
+                                 "ZU\u0308RICH",
+                                 "84.50\u00a0eur",
+                                 " urgent\tjourney  REX ",
+                                 "84.5 hotel",
+                                 "84,50 7,300.00 7.300",
+                                 id};
     for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++)
         assert_string_equal(open_titles(MIA, shown[i]), "[\"No1.\"]");
 
@@ -128,7 +136,8 @@ static void test_decisions_are_listed_only_for_their_decider(void **state)
     assert_string_equal(decided_titles(MIA, ""), "[\"No3.\",\"No1.\"]");
     assert_string_equal(decided_titles(TOM, ""), "[\"No2.\"]");
     assert_string_equal(decided_titles(MIA, "rejected far rex"), "[\"No1.\"]");
-    assert_string_equal(decided_titles(MIA, "zürich"), "[]");
+    assert_string_equal(decided_titles(MIA, "zurich 84.50 EUR urgent"), "[\"No1.\"]");
+    assert_string_equal(decided_titles(MIA, "secret"), "[]");
     assert_string_equal(ask(MIA, (struct msg_tasks){.is_decided = true},
                             ".tasks[1] | [.requestTitle, .requestedBy, .decision.answer]"),
                         "[\"Journey\",\"rex\",false]");
@@ -138,6 +147,31 @@ static void test_decisions_are_listed_only_for_their_decider(void **state)
     assert_string_equal(decided_titles(namesake, ""), "[]");
     assert_string_equal(decided_titles(caller("root", "admin", NULL), ""), "[]");
     assert_string_equal(decided_titles(caller("mia", "other/work", NULL), ""), "[]");
+}
+
+static const char *own_requests(const char *name, const char *words)
+{
+    const struct msg_tasks asked = {.words = bytes_string(words),
+                                    .viewer = task_viewer_of(caller(name, "request", NULL))};
+    return driver_ask(REQUEST_SUBMISSIONS, &schema_tasks, &asked, ".requests | length");
+}
+
+static void test_a_requester_searches_what_the_page_shows(void **state)
+{
+    (void)state;
+    driver_deploy(TRIP(PAGE));
+    const char *id = submit(ZURICH);
+    (void)submit("{\"n\": 2, \"city\": \"Straße がぎ\"}");
+
+    const char *const shown[] = {"ZURICH", "84,50 EUR", "strasse", "がぎ", id};
+    for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++)
+        assert_string_equal(own_requests("rex", shown[i]), "1");
+
+    const char *const others[] = {"secret", "hidden", "urgent", "84.50 USD", "かき"};
+    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++)
+        assert_string_equal(own_requests("rex", others[i]), "0");
+    assert_string_equal(own_requests("rex", "journey"), "2");
+    assert_string_equal(own_requests("bob", "journey"), "0");
 }
 
 static void test_many_decisions_are_searched_and_deleted_in_pieces(void **state)
@@ -221,6 +255,7 @@ int main(void)
         TEST(test_a_search_reads_only_what_the_task_shows),
         TEST(test_a_request_without_a_page_stays_anonymous),
         TEST(test_decisions_are_listed_only_for_their_decider),
+        TEST(test_a_requester_searches_what_the_page_shows),
         TEST(test_many_decisions_are_searched_and_deleted_in_pieces),
         TEST(test_the_checker_finds_a_listed_decision_that_is_not_stored),
         TEST(test_a_query_finds_the_runs_that_wait_for_a_person),

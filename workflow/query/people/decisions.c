@@ -1,12 +1,11 @@
 #include "workflow/query/people/decisions.h"
 
 #include "proto/value/counted.h"
+#include "workflow/query/people/history_visit.h"
 #include "workflow/run/forms/past_decision.h"
 #include "workflow/run/state/human.h"
 
-enum { DECISIONS_MAX = 100, RECORDS_MAX = 5000 };
-
-enum { CHANGES_BYTES_MAX = 64 << 10 };
+enum { DECISIONS_MAX = 100 };
 
 struct decided {
     uint32_t step;
@@ -18,14 +17,14 @@ struct decided {
 };
 
 struct walk {
+    const struct query_run *run;
     struct decided decided[DECISIONS_MAX]; /* newest first */
     uint32_t count;
     struct bytes tasks; /* of the definition */
     const struct request_return *returns;
     uint32_t return_count;
     struct missed_deadlines missed;
-    const struct field_changes *changes;
-    size_t changes_bytes;
+    struct change_list changes;
     bool is_truncated;
 };
 
@@ -104,61 +103,25 @@ static enum pawl_error exit_note(struct query *query, struct walk *walk,
     return PAWL_OK;
 }
 
-static enum pawl_error changes_note(struct query *query, struct walk *walk,
-                                    const struct journal_record *record)
+static enum pawl_error record_note(struct query *query, const struct journal_record *record,
+                                   struct history_visit *visit)
 {
+    struct walk *walk = visit->state;
     const struct journal_event *events = record->events.elements;
-    walk->changes_bytes += record->changed_fields.size;
-    if (walk->changes_bytes > CHANGES_BYTES_MAX) {
-        walk->is_truncated = true;
-        return PAWL_OK;
+    for (size_t k = record->events.count; k-- > 0;) {
+        TRY(exit_note(query, walk, &events[k], record->time_us));
+        TRY(event_note(query, walk->run, walk, events[k]));
+        TRY(missed_deadlines_note(query, record, k, &walk->missed));
     }
-
-    struct field_changes *changes = ARENA_NEW(query->arena, struct field_changes);
-    const struct bytes fields = arena_copy(query->arena, record->changed_fields);
-    if (changes == NULL || fields.data == NULL)
-        return PAWL_E_NO_MEMORY;
-
-    *changes =
-        (struct field_changes){.next = walk->changes, .time_us = record->time_us, .fields = fields};
-    for (size_t i = 0; i < record->events.count; i++)
-        changes->is_operator_edit |=
-            events[i].kind == EV_CONTROLLED && bytes_equal(events[i].type, BYTES_LITERAL("set"));
-    walk->changes = changes;
-    return PAWL_OK;
+    return change_list_note(query, record, &walk->changes);
 }
 
-static enum pawl_error history_walk(struct query *query, const struct query_run *run,
-                                    struct arena *scratch, struct walk *walk)
+static enum pawl_error history_walk(struct query *query, struct walk *walk)
 {
-    const struct changes rows = {.view = query->rows.view, .arena = scratch};
-    uint64_t index = run->row.last_index;
-    uint32_t ordinal = run->row.last_ordinal;
-    for (int i = 0; index != 0 && i < RECORDS_MAX && query->arena->used < ARENA_BYTES_MAX / 2;
-         i++) {
-        struct journal_record record;
-        struct bytes row;
-        arena_reset(scratch);
-        const enum pawl_error error =
-            changes_get(&rows, TABLE_JOURNAL, key_journal(scratch, index, ordinal), &row);
-        if (error == PAWL_E_NOT_FOUND) /* retention has deleted the rest */
-            break;
-        TRY(error);
-        TRY(journal_record_read(row, scratch, &record));
+    struct history_visit visit = {.visit = record_note, .state = walk};
+    TRY(history_visit_run(query, walk->run, &visit));
 
-        const struct journal_event *events = record.events.elements;
-        for (size_t k = record.events.count; k-- > 0;) {
-            TRY(exit_note(query, walk, &events[k], record.time_us));
-            TRY(event_note(query, run, walk, events[k]));
-            TRY(missed_deadlines_note(query, &record, k, &walk->missed));
-        }
-        if (record.changed_fields.size > 0)
-            TRY(changes_note(query, walk, &record));
-        index = record.previous_index;
-        ordinal = record.previous_ordinal;
-    }
-
-    walk->is_truncated |= index != 0;
+    walk->is_truncated |= visit.is_truncated || walk->changes.is_truncated;
     /* Without its opening, a decision has neither a title nor a form. */
     for (uint32_t i = 0; i < walk->count; i++)
         if (walk->decided[i].arguments.size == 0) {
@@ -193,14 +156,12 @@ static bool is_repeated(const struct walk *walk, uint32_t at, uint32_t end)
 enum pawl_error decisions_find(struct query *query, const struct query_run *run, struct bytes tasks,
                                struct request_history *history_out)
 {
-    struct arena scratch = {.limit = 0};
     struct walk *walk = ARENA_NEW(query->arena, struct walk);
     if (walk == NULL)
         return PAWL_E_NO_MEMORY;
     walk->tasks = tasks;
-    const enum pawl_error error = history_walk(query, run, &scratch, walk);
-    arena_done(&scratch);
-    TRY(error);
+    walk->run = run;
+    TRY(history_walk(query, walk));
 
     const size_t begin = query->scratch->size;
     pack_array(query->scratch, walk->count);
@@ -213,7 +174,7 @@ enum pawl_error decisions_find(struct query *query, const struct query_run *run,
     }
     history_out->returns = walk->returns;
     history_out->missed = walk->missed;
-    history_out->changes = walk->changes;
+    history_out->changes = walk->changes.oldest;
     history_out->is_truncated = walk->is_truncated;
     return query_answer_take(query, begin, &history_out->decisions);
 }

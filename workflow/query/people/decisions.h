@@ -2,15 +2,9 @@
 #ifndef PAWL_WORKFLOW_QUERY_DECISIONS_H
 #define PAWL_WORKFLOW_QUERY_DECISIONS_H
 
+#include "workflow/query/people/field_changes.h"
 #include "workflow/query/people/missed_deadlines.h"
 #include "workflow/query/people/returns.h"
-
-struct field_changes {
-    const struct field_changes *next;
-    uint64_t time_us;
-    bool is_operator_edit;
-    struct bytes fields; /* see run/storage/request_record.h */
-};
 
 /* The lists start with the oldest entry. */
 struct request_history {

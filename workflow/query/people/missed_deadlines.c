@@ -30,7 +30,7 @@ static bool timer_covers(const struct journal_event *timer, struct bytes task)
            bytes_have_prefix(task, fork);
 }
 
-static bool is_missed(const struct journal_event *events, size_t index)
+bool deadline_is_missed(const struct journal_event *events, size_t index)
 {
     const struct journal_event *event = &events[index];
     if (event->kind != EV_STEP_ABANDONED || !bytes_equal(event->type, BYTES_LITERAL("pawl.human")))
@@ -65,7 +65,7 @@ enum pawl_error missed_deadlines_note(struct query *query, const struct journal_
 
     if (events[index].kind == EV_HUMAN_TASK_OPENED)
         return title_note(query, &events[index], missed);
-    if (!is_missed(events, index))
+    if (!deadline_is_missed(events, index))
         return PAWL_OK;
     if (missed->count == MISSED_MAX) {
         missed->is_truncated = true;

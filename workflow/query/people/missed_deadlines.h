@@ -20,6 +20,8 @@ struct missed_deadlines {
     bool is_truncated;
 };
 
+/* Returns whether the event at `index` of a record ends a human task for lack of time. */
+bool deadline_is_missed(const struct journal_event *events, size_t index);
 /* Reads the event at `index` of the record. The caller passes a run's events newest first. */
 MUST_USE enum pawl_error missed_deadlines_note(struct query *query,
                                                const struct journal_record *record, size_t index,

@@ -7,6 +7,7 @@
 #include "workflow/query/people/task_view.h"
 #include "workflow/rows/code/code_row.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/forms/claim.h"
 #include "workflow/run/forms/submission.h"
 #include "workflow/time/time.h"
 
@@ -16,10 +17,13 @@ enum { FIELDS_BYTES_MAX = 128 << 10, TASKS_MAX = 8, HOLDERS_MAX = 16 };
 struct parts {
     struct bytes outcome, fields, schemas, decisions, returns, missed, changes, tasks, holders;
     bool is_truncated, can_withdraw, has_changed_since;
-    uint64_t decided_us; /* AUDIENCE_DECIDER: when the viewer ceased to be a candidate */
+    /* AUDIENCE_DECIDER: the fields are those of this decision. Another person may have entered a
+     * value since, such as a salary, which is not for a former candidate. */
+    const struct human_task *decided;
+    size_t read_bytes; /* of the history, for those fields */
 };
 
-/* Pauses and incidents concern only operators. */
+/* Of a pause or an incident, a person learns only that the request is stalled. */
 static const char *status_of(const struct run_row *row)
 {
     if (run_status_is_open(row->status))
@@ -30,17 +34,23 @@ static const char *status_of(const struct run_row *row)
 }
 
 /* A version that was deleted, or that has no form, offers nothing. */
-static enum pawl_error form_get(struct query *query, const struct run_row *row,
-                                struct request_form *form_out)
+static enum pawl_error version_form_get(struct query *query, const struct run_row *row,
+                                        struct bytes version, struct request_form *form_out)
 {
     struct definition_row definition;
-    const enum pawl_error error = changes_get_row(
-        &query->rows, TABLE_DEFINITION,
-        key_definition(query->arena, row->namespace_name, row->definition, row->version),
-        &schema_definition_row, &definition);
+    const enum pawl_error error =
+        changes_get_row(&query->rows, TABLE_DEFINITION,
+                        key_definition(query->arena, row->namespace_name, row->definition, version),
+                        &schema_definition_row, &definition);
     if (error != PAWL_OK || !request_form_read(definition.value, form_out))
         *form_out = (struct request_form){.shows_decisions = false};
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
+static enum pawl_error form_get(struct query *query, const struct run_row *row,
+                                struct request_form *form_out)
+{
+    return version_form_get(query, row, row->version, form_out);
 }
 
 /* `names` is a list of names, or a map with them as keys. */
@@ -90,9 +100,31 @@ static enum pawl_error fields_narrow(struct query *query, struct bytes schemas,
     return query_answer_take(query, begin, fields);
 }
 
+/* A return discards the edits of its round. The person who has caused it did not enter the values
+ * that come back, although they are stored with that person's answer. */
+static bool is_restoring(const struct request_history *history, const struct field_changes *changes,
+                         struct node_pair field)
+{
+    const struct bytes after = value_map_part(field.value, BYTES_LITERAL("after"));
+    const struct request_return *back = history->returns;
+    while (back != NULL && back->time_us != changes->time_us)
+        back = back->next;
+    if (back == NULL || after.size == 0)
+        return false;
+
+    for (const struct field_changes *at = history->changes; at != changes; at = at->next) {
+        const struct bytes before =
+            value_map_part(value_map_part(at->fields, field.key), BYTES_LITERAL("before"));
+        if (before.size > 0 && value_equal(before, after))
+            return true;
+    }
+    return false;
+}
+
 /* Packs nothing if the change concerns only what the page does not show. */
-static enum pawl_error change_pack(struct query *query, const struct field_changes *changes,
-                                   struct node_pair field, struct bytes schema)
+static enum pawl_error change_pack(struct query *query, const struct request_history *history,
+                                   const struct field_changes *changes, struct node_pair field,
+                                   struct bytes schema)
 {
     struct buffer *out = query->scratch;
     struct bytes values[] = {value_map_part(field.value, BYTES_LITERAL("before")),
@@ -112,18 +144,21 @@ static enum pawl_error change_pack(struct query *query, const struct field_chang
     pack_optional_value(out, "before", values[0]);
     pack_optional_value(out, "after", values[1]);
     pack_optional_flag(out, "byOperator", changes->is_operator_edit);
+    pack_optional_flag(out, "restored", is_restoring(history, changes, field));
     counted_close(change);
     return PAWL_OK;
 }
 
-static enum pawl_error changes_pack(struct query *query, const struct field_changes *changes,
-                                    struct bytes schemas, struct bytes *packed_out)
+static enum pawl_error changes_pack(struct query *query, const struct request_history *history,
+                                    uint64_t until_us, struct bytes schemas,
+                                    struct bytes *packed_out)
 {
     const struct counted list = counted_array(query->scratch);
+    const struct field_changes *changes = history->changes;
     struct node_pair field;
-    for (; changes != NULL; changes = changes->next)
+    for (; changes != NULL && changes->time_us <= until_us; changes = changes->next)
         for (struct node_pairs at = node_pairs_of(changes->fields); node_pair_next(&at, &field);)
-            TRY(change_pack(query, changes, field, value_map_part(schemas, field.key)));
+            TRY(change_pack(query, history, changes, field, value_map_part(schemas, field.key)));
     counted_close(list);
     return query_answer_take(query, list.head, packed_out);
 }
@@ -162,14 +197,44 @@ enum pawl_error request_page_find(struct query *query, const struct query_run *r
     return form.fields.size > 0 ? record_find(query, run, &form, &page_out->record) : PAWL_OK;
 }
 
+/* A migration may have changed a label or a currency. The run's version still decides which fields
+ * are visible. */
+static enum pawl_error schemas_rewind(struct query *query, const struct run_row *row,
+                                      struct bytes version, struct request_form *form)
+{
+    struct request_form decided;
+    if (version.size == 0 || bytes_equal(version, row->version))
+        return PAWL_OK;
+
+    TRY(version_form_get(query, row, version, &decided));
+    return members_pick(query, decided.fields, form->fields, &form->fields);
+}
+
+static enum pawl_error record_rewind(struct query *query, const struct query_run *run,
+                                     struct bytes schemas, struct parts *parts,
+                                     struct bytes *record)
+{
+    struct past_fields past;
+    TRY(past_fields_find(query, run, schemas, *record, parts->decided->decided_us, &past));
+    *record = past.record;
+    parts->is_truncated |= past.is_truncated;
+    parts->has_changed_since = past.is_altered;
+    parts->read_bytes = past.read_bytes;
+    return PAWL_OK;
+}
+
 static enum pawl_error fields_find(struct query *query, const struct query_run *run,
-                                   const struct request_form *form, struct parts *parts)
+                                   struct request_form *form, struct parts *parts)
 {
     struct bytes record = {NULL, 0};
     if (form->fields.size == 0)
         return PAWL_OK;
 
     TRY(record_find(query, run, form, &record));
+    if (parts->decided != NULL)
+        TRY(schemas_rewind(query, &run->row, parts->decided->version, form));
+    if (parts->decided != NULL && form->record.size > 0)
+        TRY(record_rewind(query, run, form->fields, parts, &record));
     TRY(members_pick(query, record, form->fields, &parts->fields));
 
     if (parts->fields.size + form->fields.size > FIELDS_BYTES_MAX) {
@@ -225,10 +290,13 @@ static enum pawl_error holders_find(struct query *query, const struct run_row *r
             continue;
         TRY(codec_decode(&schema_human_task, tokens[i].awaited.human, query->arena, &task, NULL));
 
+        struct bytes claimant;
+        TRY(claimant_find(&query->rows, &task, 0, &claimant));
+
         const struct counted holder = counted_map(out);
         wf_human_names_pack(out, "users", task.users);
         wf_human_names_pack(out, "groups", task.groups);
-        pack_optional_string(out, "claimedBy", task.by);
+        pack_optional_string(out, "claimedBy", claimant);
         pack_text(out, "openedAt");
         time_pack(task.opened_us, out);
         counted_close(holder);
@@ -268,6 +336,7 @@ static void view_pack(struct buffer *out, const struct query_run *run, const str
 
     for (size_t i = 0; i < optional_count; i++)
         pack_optional_value(out, optional[i].key, optional[i].value);
+    pack_optional_flag(out, "stalled", row->status == RUN_PAUSED);
     pack_optional_flag(out, "cancellable", parts->can_withdraw);
     pack_optional_flag(out, "changedSinceDecision", parts->has_changed_since);
     if (is_whole) {
@@ -299,58 +368,6 @@ static struct return_reader reader_of(const struct run_row *row, enum audience a
                                   .is_colleague = audience == AUDIENCE_CANDIDATE};
 }
 
-static bool has_changed_after(const struct field_changes *changes, struct bytes name, uint64_t us)
-{
-    for (; changes != NULL; changes = changes->next)
-        if (changes->time_us > us && value_map_part(changes->fields, name).size > 0)
-            return true;
-    return false;
-}
-
-/* A value that was too large to record has no bytes, and is not empty. */
-static bool is_empty(struct bytes value)
-{
-    const enum value_kind kind = value_kind_of(value);
-    return value.size > 0 &&
-           (kind == VALUE_NULL || (kind == VALUE_ARRAY && node_elements_of(value).left == 0));
-}
-
-/* A later task that fills an empty field, such as an order number, alters nothing that was seen. */
-static bool is_altered_after(const struct field_changes *changes, struct bytes schemas, uint64_t us)
-{
-    struct node_pair field;
-    for (; changes != NULL; changes = changes->next)
-        for (struct node_pairs at = node_pairs_of(changes->fields); node_pair_next(&at, &field);) {
-            const struct bytes before = value_map_part(field.value, BYTES_LITERAL("before"));
-            const bool is_filled = is_empty(before) && !changes->is_operator_edit;
-            if (changes->time_us > us && !is_filled && value_map_part(schemas, field.key).size > 0)
-                return true;
-        }
-    return false;
-}
-
-/* Keeps the fields that a past decider could see as a candidate. Another person may have filled in
- * the others, such as a salary, after that decision. */
-static enum pawl_error later_fields_hide(struct query *query, const struct request_history *history,
-                                         uint64_t decided_us, struct bytes *schemas)
-{
-    if (history->is_truncated) {
-        *schemas = bytes_of(NULL, 0);
-        return PAWL_OK;
-    }
-
-    const struct counted kept = counted_map(query->scratch);
-    struct node_pair field;
-    for (struct node_pairs at = node_pairs_of(*schemas); node_pair_next(&at, &field);) {
-        if (has_changed_after(history->changes, field.key, decided_us))
-            continue;
-        pack_string(query->scratch, field.key);
-        pack_value(query->scratch, field.value);
-    }
-    counted_close(kept);
-    return query_answer_take(query, kept.head, schemas);
-}
-
 static enum pawl_error details_find(struct query *query, const struct query_run *run,
                                     enum audience audience, const struct task_viewer *viewer,
                                     struct request_form *form, struct parts *parts)
@@ -362,11 +379,6 @@ static enum pawl_error details_find(struct query *query, const struct query_run 
         form->fields = value_map_part(form->schema, BYTES_LITERAL("properties"));
     if (shows_decisions || form->record.size > 0)
         TRY(decisions_find(query, run, form->tasks, &history));
-    if (audience == AUDIENCE_DECIDER && form->record.size > 0) {
-        parts->has_changed_since =
-            is_altered_after(history.changes, form->fields, parts->decided_us);
-        TRY(later_fields_hide(query, &history, parts->decided_us, &form->fields));
-    }
     TRY(fields_find(query, run, form, parts));
 
     if (shows_decisions) {
@@ -377,7 +389,9 @@ static enum pawl_error details_find(struct query *query, const struct query_run 
         parts->is_truncated |= history.missed.is_truncated;
     }
     if (history.changes != NULL)
-        TRY(changes_pack(query, history.changes, form->fields, &parts->changes));
+        TRY(changes_pack(query, &history,
+                         parts->decided != NULL ? parts->decided->decided_us : UINT64_MAX,
+                         form->fields, &parts->changes));
     parts->is_truncated |= history.is_truncated;
 
     if (audience == AUDIENCE_REQUESTER && form->shows_holders &&
@@ -397,33 +411,65 @@ static bool is_shown_to_candidates(const struct request_form *form)
     return form->fields.size > 0 || form->shows_decisions;
 }
 
+static enum pawl_error brief_make(struct query *query, const struct query_run *run,
+                                  struct request_form *form, bool wants_fields, struct parts parts,
+                                  struct request_brief *brief_out)
+{
+    if (wants_fields) {
+        TRY(fields_find(query, run, form, &parts));
+        TRY(outcome_find(query, run, form, &parts));
+    }
+    *brief_out = (struct request_brief){.title = run_request_title(&run->row),
+                                        .requester = run->row.started_by,
+                                        .fields = parts.fields,
+                                        .schemas = parts.schemas,
+                                        .outcome = parts.outcome,
+                                        .read_bytes = parts.read_bytes};
+    return PAWL_OK;
+}
+
 enum pawl_error request_brief_find(struct query *query, const struct query_run *run,
-                                   bool wants_fields, struct request_brief *brief_out)
+                                   const struct human_task *decided, bool wants_fields,
+                                   struct request_brief *brief_out)
 {
     struct request_form form;
-    struct parts parts = {.is_truncated = false};
     *brief_out = (struct request_brief){.title = {NULL, 0}};
     if (run->row.submission.size == 0)
         return PAWL_OK;
 
     TRY(form_get(query, &run->row, &form));
-    if (!is_shown_to_candidates(&form))
-        return PAWL_OK;
+    return is_shown_to_candidates(&form) ? brief_make(query, run, &form, wants_fields,
+                                                      (struct parts){.decided = decided}, brief_out)
+                                         : PAWL_OK;
+}
 
-    if (wants_fields)
-        TRY(fields_find(query, run, &form, &parts));
-    *brief_out = (struct request_brief){.title = run_request_title(&run->row),
-                                        .requester = run->row.started_by,
-                                        .fields = parts.fields};
+enum pawl_error request_brief_of_requester(struct query *query, const struct query_run *run,
+                                           struct request_brief *brief_out)
+{
+    struct request_form form;
+    TRY(form_get(query, &run->row, &form));
+    return brief_make(query, run, &form, true, (struct parts){.decided = NULL}, brief_out);
+}
+
+enum pawl_error request_decisions_find(struct query *query, const struct query_run *run,
+                                       struct bytes *decisions_out)
+{
+    struct request_form form = {.shows_decisions = false};
+    struct request_history history = {.is_truncated = false};
+    if (run->row.submission.size > 0)
+        TRY(form_get(query, &run->row, &form));
+    if (form.shows_decisions)
+        TRY(decisions_find(query, run, form.tasks, &history));
+    *decisions_out = history.decisions;
     return PAWL_OK;
 }
 
 static enum pawl_error view_make(struct query *query, const struct query_run *run,
                                  enum audience audience, const struct task_viewer *viewer,
-                                 uint64_t decided_us, struct bytes *view_out)
+                                 const struct human_task *decided, struct bytes *view_out)
 {
     struct request_form form = {.shows_decisions = false};
-    struct parts parts = {.decided_us = decided_us};
+    struct parts parts = {.decided = decided};
     const bool is_whole = audience != AUDIENCE_LIST;
     *view_out = bytes_of(NULL, 0);
     if (run->row.submission.size == 0)
@@ -451,12 +497,12 @@ enum pawl_error request_view_make(struct query *query, const struct query_run *r
                                   struct bytes *view_out)
 {
     assert(audience != AUDIENCE_DECIDER);
-    return view_make(query, run, audience, viewer, 0, view_out);
+    return view_make(query, run, audience, viewer, NULL, view_out);
 }
 
 enum pawl_error request_view_of_decider(struct query *query, const struct query_run *run,
-                                        const struct task_viewer *viewer, uint64_t decided_us,
-                                        struct bytes *view_out)
+                                        const struct task_viewer *viewer,
+                                        const struct human_task *decided, struct bytes *view_out)
 {
-    return view_make(query, run, AUDIENCE_DECIDER, viewer, decided_us, view_out);
+    return view_make(query, run, AUDIENCE_DECIDER, viewer, decided, view_out);
 }

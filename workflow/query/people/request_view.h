@@ -5,6 +5,7 @@
 
 #include "workflow/query/scan/answer.h"
 #include "workflow/run/forms/revision.h"
+#include "workflow/run/state/human.h"
 
 enum audience {
     AUDIENCE_LIST, /* the requester, in the list of their requests */
@@ -19,21 +20,33 @@ enum audience {
 MUST_USE enum pawl_error request_view_make(struct query *query, const struct query_run *run,
                                            enum audience audience, const struct task_viewer *viewer,
                                            struct bytes *view_out);
-/* The same for a past decider, without the fields that have changed since the decision. */
+/* The same for a past decider, with the fields as the decision has left them. */
 MUST_USE enum pawl_error request_view_of_decider(struct query *query, const struct query_run *run,
                                                  const struct task_viewer *viewer,
-                                                 uint64_t decided_us, struct bytes *view_out);
+                                                 const struct human_task *decided,
+                                                 struct bytes *view_out);
 
 /* Finds the request's part of the page of each of the run's tasks. */
 MUST_USE enum pawl_error request_page_find(struct query *query, const struct query_run *run,
                                            struct task_page *page_out);
 
-/* What a candidate's list says about a request. All of it is empty if they may not see its page. */
+/* Finds the array of decisions that the request's page shows. It has no bytes if there is none. */
+MUST_USE enum pawl_error request_decisions_find(struct query *query, const struct query_run *run,
+                                                struct bytes *decisions_out);
+
+/* What a list says about a request, and what a search reads of it. */
 struct request_brief {
     struct bytes title, requester;
-    struct bytes fields; /* a map */
+    struct bytes fields, schemas, outcome; /* maps; empty unless the fields were asked for */
+    size_t read_bytes;                     /* of the history */
 };
+/* For a candidate, or the decider of a task that is not NULL. All of it is empty if they may not
+ * see the request's page. */
 MUST_USE enum pawl_error request_brief_find(struct query *query, const struct query_run *run,
-                                            bool wants_fields, struct request_brief *brief_out);
+                                            const struct human_task *decided, bool wants_fields,
+                                            struct request_brief *brief_out);
+MUST_USE enum pawl_error request_brief_of_requester(struct query *query,
+                                                    const struct query_run *run,
+                                                    struct request_brief *brief_out);
 
 #endif

@@ -4,16 +4,18 @@
 #include "proto/value/counted.h"
 #include "workflow/query/people/directory.h"
 #include "workflow/query/people/request_view.h"
+#include "workflow/query/people/word_search.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/forms/submission.h"
 
-enum { PAGE_DEFAULT = 50, PAGE_MAX = 1000, PAGE_BYTES_MAX = 256 << 10 };
+enum { PAGE_DEFAULT = 50, PAGE_MAX = 1000, PAGE_BYTES_MAX = 256 << 10, EXCLUDED_MAX = 1000 };
 
 /* Its items are in the scratch buffer, from `begin` on. */
 struct page {
     const struct msg_tasks *asked;
     size_t begin;
-    uint32_t count;
+    uint32_t count, excluded_count;
+    struct word_search search;
 };
 
 static bool page_is_full(const struct query *query, const struct page *page)
@@ -21,7 +23,8 @@ static bool page_is_full(const struct query *query, const struct page *page)
     const uint32_t limit = page->asked->limit != 0 ? page->asked->limit : PAGE_DEFAULT;
     return page->count == limit || page->count == PAGE_MAX ||
            query->scratch->size - page->begin > PAGE_BYTES_MAX ||
-           (page->count > 0 && query->arena->used > ARENA_BYTES_MAX / 2);
+           page->excluded_count == EXCLUDED_MAX || word_search_is_spent(&page->search) ||
+           (page->count + page->excluded_count > 0 && query->arena->used > ARENA_BYTES_MAX / 2);
 }
 
 /* `next` is empty on the last page. */
@@ -150,9 +153,23 @@ static enum pawl_error forms_list(struct query *query, struct page *page)
 
 /* ---- requests ---- */
 
-static enum pawl_error request_pack(struct query *query, const struct msg_tasks *asked,
-                                    struct bytes space, struct id128 id)
+static enum pawl_error request_match(struct query *query, struct word_search *search,
+                                     const struct query_run *run, bool *is_match_out)
 {
+    struct request_brief brief;
+    *is_match_out = true;
+    if (search->words.size == 0)
+        return PAWL_OK;
+
+    TRY(request_brief_of_requester(query, run, &brief));
+    brief.requester = bytes_of(NULL, 0); /* it would match every request */
+    return word_search_match(query, search, query->scratch->size, run->id, &brief, is_match_out);
+}
+
+static enum pawl_error request_add(struct query *query, struct page *page, struct bytes space,
+                                   struct id128 id)
+{
+    const struct msg_tasks *asked = page->asked;
     const enum audience audience = asked->id.size > 0 ? AUDIENCE_REQUESTER : AUDIENCE_LIST;
     struct query_run run = {.id = id};
     struct bytes view;
@@ -161,16 +178,24 @@ static enum pawl_error request_pack(struct query *query, const struct msg_tasks 
         !bytes_equal(run.row.namespace_name, space))
         return PAWL_E_NOT_FOUND;
 
+    bool is_match;
+    TRY(request_match(query, &page->search, &run, &is_match));
+    page->count += is_match;
+    page->excluded_count += !is_match;
+    if (!is_match)
+        return PAWL_OK;
+
     TRY(request_view_make(query, &run, audience, &asked->viewer, &view));
     pack_value(query->scratch, view);
     return PAWL_OK;
 }
 
-static enum pawl_error request_show(struct query *query, const struct msg_tasks *asked)
+static enum pawl_error request_show(struct query *query, struct page *page)
 {
+    const struct msg_tasks *asked = page->asked;
     struct id128 run;
     const enum pawl_error error = id128_parse(asked->id, &run)
-                                      ? request_pack(query, asked, asked->namespace_name, run)
+                                      ? request_add(query, page, asked->namespace_name, run)
                                       : PAWL_E_NOT_FOUND;
     if (error != PAWL_E_NOT_FOUND)
         return error;
@@ -229,12 +254,13 @@ static enum pawl_error requests_list(struct query *query, struct page *page)
     struct stream *streams = NULL;
     struct id128 run = {{0}};
     char last[37] = "";
+    TRY(word_search_init(query, page->asked->words, &page->search));
     TRY(streams_open(query, page->asked, requester, &streams));
-    for (;; page->count++) {
+    for (;;) {
         struct stream *newest = stream_newest(streams, &run);
         if (newest == NULL || page_is_full(query, page))
             return page_pack(query, page, "requests", bytes_string(newest != NULL ? last : ""));
-        TRY(request_pack(query, page->asked, key_namespace(newest->prefix), run));
+        TRY(request_add(query, page, key_namespace(newest->prefix), run));
         TRY(key_next(query, TABLE_SEARCH, newest->prefix, &newest->key));
         id128_format(run, last);
     }
@@ -253,6 +279,6 @@ enum pawl_error query_requests(struct query *query, enum request_kind kind, stru
         TRY(is_one ? form_pack(query, asked.namespace_name, asked.id, &asked)
                    : forms_list(query, &page));
     else
-        TRY(is_one ? request_show(query, &asked) : requests_list(query, &page));
+        TRY(is_one ? request_show(query, &page) : requests_list(query, &page));
     return query_answer_take(query, page.begin, answer_out);
 }

@@ -3,47 +3,13 @@
 #include <assert.h>
 
 #include "proto/reasons/reasons.h"
-#include "proto/text/json.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
-#include "workflow/filter/words.h"
 #include "workflow/query/people/request_view.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/forms/past_decision.h"
 #include "workflow/run/state/human.h"
 #include "workflow/time/time.h"
-
-static void text_add(struct buffer *out, struct bytes text)
-{
-    buffer_append(out, text.data, text.size);
-    buffer_append(out, " ", 1);
-}
-
-/* Adds the strings and numbers of a value, which may be empty. The value limits the depth. */
-static void value_add(struct buffer *out, struct bytes value)
-{
-    struct bytes part;
-    struct node_pair pair;
-    if (value.size == 0)
-        return;
-
-    const enum value_kind kind = value_kind_of(value);
-    if (value_string(value, &part)) {
-        text_add(out, part);
-    } else if (kind == VALUE_INTEGER || kind == VALUE_UNSIGNED || kind == VALUE_FLOAT) {
-        json_write(value, JSON_COMPACT, out);
-        buffer_append(out, " ", 1);
-    } else if (kind == VALUE_ARRAY) {
-        for (struct node_elements at = node_elements_of(value); node_element_next(&at, &part);)
-            value_add(out, part);
-    } else if (value_map_get(value, BYTES_LITERAL("$file"), &part)) {
-        /* The checksum of a file contains almost any short number. */
-        text_add(out, value_map_string(value, BYTES_LITERAL("name")));
-    } else {
-        for (struct node_pairs at = node_pairs_of(value); node_pair_next(&at, &pair);)
-            value_add(out, pair.value);
-    }
-}
 
 /* A default is visible only if the form has its field. */
 static void defaults_add(struct buffer *out, struct bytes arguments)
@@ -52,101 +18,79 @@ static void defaults_add(struct buffer *out, struct bytes arguments)
     const struct bytes form = value_map_part(arguments, BYTES_LITERAL("form"));
     struct node_pairs fields = node_pairs_of(value_map_part(form, BYTES_LITERAL("properties")));
     for (struct node_pair field; node_pair_next(&fields, &field);)
-        value_add(out, value_map_part(defaults, field.key));
+        word_value_add(out, value_map_part(defaults, field.key), field.value);
 }
 
-enum { AMOUNT_BYTES_MAX = 32 };
-
-/* Spells an amount such as 1,000.50 or 1.000,50 as JSON does. Returns any other word unchanged. */
-static struct bytes amount_normalize(struct bytes word, char plain[AMOUNT_BYTES_MAX])
+/* Adds what a page shows of an open task's arguments, or of a decision's details. */
+static void shown_add(struct buffer *out, struct bytes parts)
 {
-    size_t size = 0;
-    bool has_cents = false;
-    if (word.size > AMOUNT_BYTES_MAX)
-        return word;
-
-    for (size_t i = 0; i < word.size; i++) {
-        const char each = (char)word.data[i];
-        if (each >= '0' && each <= '9') {
-            plain[size++] = each;
-        } else if ((each != '.' && each != ',') || i == 0 || word.size - i < 3) {
-            return word;
-        } else if (word.size - i == 3) {
-            plain[size++] = '.';
-            has_cents = true;
-        }
-    }
-
-    while (has_cents && plain[size - 1] == '0')
-        size--;
-    return bytes_of(plain, has_cents && plain[size - 1] == '.' ? size - 1 : size);
+    const struct bytes none = {NULL, 0};
+    const struct bytes data = value_map_part(parts, BYTES_LITERAL("data"));
+    word_value_add(out, value_map_part(parts, BYTES_LITERAL("show")), none);
+    if (value_kind_of(data) == VALUE_MAP)
+        word_members_add(out, data, value_map_part(parts, BYTES_LITERAL("dataSchemas")));
+    else
+        word_value_add(out, data, none);
+    defaults_add(out, parts);
 }
 
-/* All that the viewer sees of a task. */
-struct visible {
-    struct id128 run; /* it is a part of the task's ID, and the reference of a request */
-    struct bytes title;
-    struct bytes data;      /* `show`, or the answer */
-    struct bytes arguments; /* of an open task */
-    struct bytes verdict;   /* the word for a boolean answer */
-    struct request_brief request;
-};
-
-static enum pawl_error match(struct query *query, struct task_search *search,
-                             const struct visible *visible, bool *is_match_out)
+static enum pawl_error open_match(struct query *query, struct word_search *search,
+                                  const struct open_task *found,
+                                  const struct request_brief *request, bool *is_match_out)
 {
-    struct buffer *out = query->scratch;
-    const size_t begin = out->size;
-    struct bytes text;
-    *is_match_out = true;
-    if (search->words.size == 0)
-        return PAWL_OK;
-
-    text_add(out, visible->title);
-    text_add(out, visible->verdict);
-    text_add(out, visible->request.title);
-    text_add(out, visible->request.requester);
-    value_add(out, visible->data);
-    defaults_add(out, visible->arguments);
-    value_add(out, visible->request.fields);
-    TRY(query_answer_take(query, begin, &text));
-
-    for (struct bytes rest = search->words; rest.size > 0 && *is_match_out;) {
-        const struct bytes word = filter_word_take(&rest);
-        struct id128 id;
-        char plain[AMOUNT_BYTES_MAX];
-        const struct bytes amount = amount_normalize(word, plain);
-        const bool is_amount = !bytes_equal(amount, word);
-        search->cost += text.size * (word.size + (is_amount ? amount.size : 0));
-        *is_match_out = (id128_parse(word, &id) && id128_equal(id, visible->run)) ||
-                        filter_contains(text, word) || (is_amount && filter_contains(text, amount));
-    }
-    return PAWL_OK;
-}
-
-enum pawl_error task_search_open(struct query *query, struct task_search *search,
-                                 struct open_task *found, bool *is_packed_out)
-{
+    const size_t begin = query->scratch->size;
     struct bytes arguments = found->step->arguments;
     if (found->step->arguments_value != 0)
         TRY(query_value(query, found->run.id, &found->run.row.values, found->step->arguments_value,
                         &arguments));
 
-    struct visible visible = {.run = found->run.id,
-                              .title = wf_human_title(arguments),
-                              .data = value_map_part(arguments, BYTES_LITERAL("show")),
-                              .arguments = arguments};
-    TRY(request_brief_find(query, &found->run, search->words.size > 0, &visible.request));
-    TRY(match(query, search, &visible, is_packed_out));
+    word_text_add(query->scratch, wf_human_title(arguments));
+    shown_add(query->scratch, arguments);
+    return word_search_match(query, search, begin, found->run.id, request, is_match_out);
+}
 
-    found->request_title = visible.request.title;
-    found->requester = visible.request.requester;
+static enum pawl_error decided_match(struct query *query, struct word_search *search,
+                                     struct id128 run, const struct human_task *task,
+                                     const struct request_brief *request, bool *is_match_out)
+{
+    struct buffer *out = query->scratch;
+    const size_t begin = out->size;
+    bool is_approved;
+    word_text_add(out, task->title);
+    word_value_add(out, task->answer, bytes_of(NULL, 0));
+    if (value_boolean(value_map_part(task->answer, BYTES_LITERAL("answer")), &is_approved))
+        word_text_add(out, bytes_string(is_approved ? "approved" : "rejected"));
+    shown_add(out, task->details);
+    return word_search_match(query, search, begin, run, request, is_match_out);
+}
+
+enum pawl_error task_search_open(struct query *query, struct word_search *search,
+                                 struct open_task *found, bool *is_packed_out)
+{
+    struct request_brief request;
+    TRY(request_brief_find(query, &found->run, NULL, search->words.size > 0, &request));
+    *is_packed_out = true;
+    if (search->words.size > 0)
+        TRY(open_match(query, search, found, &request, is_packed_out));
+
+    found->request_title = request.title;
+    found->requester = request.requester;
     return *is_packed_out ? task_view_pack(query, found, DETAIL_LISTED) : PAWL_OK;
 }
 
+static void members_pack(struct buffer *out, struct bytes map)
+{
+    struct node_pair pair;
+    for (struct node_pairs at = node_pairs_of(map); node_pair_next(&at, &pair);) {
+        pack_string(out, pair.key);
+        pack_value(out, pair.value);
+    }
+}
+
+/* A list has neither the request's page nor the task's details. */
 static void decided_pack(struct buffer *out, const struct query_run *run,
                          const struct human_task *task, const struct request_brief *request,
-                         struct bytes page)
+                         struct bytes page, struct bytes details)
 {
     char id[HUMAN_ID_BYTES];
     wf_human_id_format(run->id, task->number, id);
@@ -160,21 +104,18 @@ static void decided_pack(struct buffer *out, const struct query_run *run,
     pack_optional_string(out, "requestTitle", request->title);
     pack_optional_string(out, "requestedBy", request->requester);
     pack_optional_value(out, "request", page);
+    members_pack(out, details);
 
     pack_text(out, "decision");
     const struct counted decision = counted_map(out);
-    struct node_pair pair;
     pack_text(out, "decidedAt");
     time_pack(task->decided_us, out);
-    for (struct node_pairs at = node_pairs_of(task->answer); node_pair_next(&at, &pair);) {
-        pack_string(out, pair.key);
-        pack_value(out, pair.value);
-    }
+    members_pack(out, task->answer);
     counted_close(decision);
     counted_close(entry);
 }
 
-enum pawl_error task_search_decided(struct query *query, struct task_search *search,
+enum pawl_error task_search_decided(struct query *query, struct word_search *search,
                                     struct id128 run, uint32_t number, bool *is_packed_out)
 {
     struct query_run found = {.id = run};
@@ -188,16 +129,13 @@ enum pawl_error task_search_decided(struct query *query, struct task_search *sea
                         &schema_human_task, &task));
     assert(task.number == number && task.decider.size > 0);
 
-    struct visible visible = {.run = run, .title = task.title, .data = task.answer};
-    bool is_approved;
-    if (value_boolean(value_map_part(task.answer, BYTES_LITERAL("answer")), &is_approved))
-        visible.verdict = bytes_string(is_approved ? "approved" : "rejected");
-
-    /* The fields may have been filled in since the viewer last had a task of this request. */
-    TRY(request_brief_find(query, &found, false, &visible.request));
-    TRY(match(query, search, &visible, is_packed_out));
+    struct request_brief request;
+    TRY(request_brief_find(query, &found, &task, search->words.size > 0, &request));
+    *is_packed_out = true;
+    if (search->words.size > 0)
+        TRY(decided_match(query, search, run, &task, &request, is_packed_out));
     if (*is_packed_out)
-        decided_pack(query->scratch, &found, &task, &visible.request, bytes_of(NULL, 0));
+        decided_pack(query->scratch, &found, &task, &request, bytes_of(NULL, 0), bytes_of(NULL, 0));
     return PAWL_OK;
 }
 
@@ -224,8 +162,8 @@ enum pawl_error task_decided_show(struct query *query, const struct msg_tasks *a
 
     struct request_brief brief;
     struct bytes page;
-    TRY(request_brief_find(query, &found, false, &brief));
-    TRY(request_view_of_decider(query, &found, &asked->viewer, task.decided_us, &page));
-    decided_pack(query->scratch, &found, &task, &brief, page);
+    TRY(request_brief_find(query, &found, &task, false, &brief));
+    TRY(request_view_of_decider(query, &found, &asked->viewer, &task, &page));
+    decided_pack(query->scratch, &found, &task, &brief, page, task.details);
     return PAWL_OK;
 }

@@ -8,6 +8,7 @@
 #include "workflow/query/people/directory.h"
 #include "workflow/rows/code/code_row.h"
 #include "workflow/run/decision/sum.h"
+#include "workflow/run/forms/claim.h"
 #include "workflow/run/forms/task_form.h"
 #include "workflow/run/state/human.h"
 #include "workflow/time/time.h"
@@ -53,6 +54,8 @@ enum pawl_error task_view_pack(struct query *query, const struct open_task *foun
     if (found->step->arguments_value != 0)
         TRY(query_value(query, found->run.id, &found->run.row.values, found->step->arguments_value,
                         &arguments));
+    struct bytes claimant;
+    TRY(claimant_find(&query->rows, &found->task, 0, &claimant));
     wf_human_id_format(found->run.id, found->task.number, id);
     const bool is_whole = detail == DETAIL_WHOLE;
     const bool has_rejection =
@@ -67,8 +70,7 @@ enum pawl_error task_view_pack(struct query *query, const struct open_task *foun
         pack_text(out, "dueAt");
         time_pack(found->task.due_us, out);
     }
-    if (found->task.by.size > 0)
-        pack_pair_string(out, "claimedBy", found->task.by);
+    pack_optional_string(out, "claimedBy", claimant);
     pack_optional_string(out, "requestTitle", found->request_title);
     pack_optional_string(out, "requestedBy", found->requester);
     if (detail != DETAIL_OPERATOR)

@@ -75,6 +75,15 @@ static enum pawl_error look_through(struct decide *decide, struct bytes name, bo
     return PAWL_OK;
 }
 
+enum pawl_error wf_credential_key_find(struct decide *decide, struct bytes name,
+                                       struct bytes *key_out)
+{
+    struct found found;
+    TRY(look_through(decide, name, false, &found));
+    *key_out = found.key;
+    return PAWL_OK;
+}
+
 /* ---- making one ---- */
 
 /* As such: an administrator needs no token to let nodes in. */

@@ -8,5 +8,8 @@
  * has let one in before, or is gone, nothing changes. */
 MUST_USE enum pawl_error wf_token_redeem(struct decide *decide, struct bytes key,
                                          struct id128 joined);
+/* Finds the row key of the ordinary credential with this name. It is empty if there is none. */
+MUST_USE enum pawl_error wf_credential_key_find(struct decide *decide, struct bytes name,
+                                                struct bytes *key_out);
 
 #endif

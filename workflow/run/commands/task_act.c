@@ -4,10 +4,12 @@
  * whose command has the verb `request`, completes a task of their own request that names them. */
 #include <assert.h>
 
+#include "proto/messages/issued.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/blocks.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/attempts/report.h"
+#include "workflow/run/commands/credential.h"
 #include "workflow/run/decision/audit.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -17,6 +19,7 @@
 #include "workflow/run/decision/request.h"
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/forms/claim.h"
 #include "workflow/run/forms/comparison.h"
 #include "workflow/run/forms/own_files.h"
 #include "workflow/run/forms/past_decision.h"
@@ -99,23 +102,48 @@ static enum pawl_error task_find(struct decide *decide, struct act *act)
     return closed_fail(decide, act);
 }
 
+static enum pawl_error claimant_key_find(struct decide *decide, struct act *act)
+{
+    if (act->viewer.subject.size == 0)
+        return wf_credential_key_find(decide, act->viewer.name, &act->task.claimant_key);
+
+    act->task.claimant_key = issued_key(decide->arena, ISSUED_BY_NAME, act->viewer.name);
+    return act->task.claimant_key.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
 /* An empty name releases the task. */
-static enum pawl_error claim_set(struct decide *decide, struct act *act, struct bytes name)
+static enum pawl_error claim_set(struct decide *decide, struct act *act, struct bytes name,
+                                 struct bytes reason)
 {
     struct step_row *step = &act->token->row.awaited;
-    const struct journal_event event = {
-        .kind = name.size > 0 ? EV_HUMAN_TASK_CLAIMED : EV_HUMAN_TASK_RELEASED,
-        .task = step->pointer,
-        .original_task = step->name.pointer,
-        .step = act->token->row.step,
-        .by = act->viewer.name,
-        .detail = is_operator(decide) ? decide->command->task.reason : bytes_of(NULL, 0)};
+    const struct journal_event event = {.kind = name.size > 0 ? EV_HUMAN_TASK_CLAIMED
+                                                              : EV_HUMAN_TASK_RELEASED,
+                                        .task = step->pointer,
+                                        .original_task = step->name.pointer,
+                                        .step = act->token->row.step,
+                                        .by = act->viewer.name,
+                                        .detail = reason};
     if (bytes_equal(act->task.by, name))
         return PAWL_OK;
     assert(act->task.by.size == 0 || name.size == 0); /* a claim never replaces another */
     act->task.by = name;
+    act->task.claimant_key = bytes_of(NULL, 0);
+    if (name.size > 0 && decide->context->level >= LEVEL_FULL_TASKS)
+        TRY(claimant_key_find(decide, act));
     step->human = codec_encode_in(decide->arena, &schema_human_task, &act->task);
     return step->human.data != NULL ? wf_journal(decide, &act->run, &event) : PAWL_E_NO_MEMORY;
+}
+
+static enum pawl_error lapsed_claim_release(struct decide *decide, struct act *act)
+{
+    const struct bytes none = {NULL, 0};
+    struct bytes claimant;
+    TRY(claimant_find(&decide->changes, &act->task, decide->context->now_us, &claimant));
+    if (bytes_equal(claimant, act->task.by))
+        return PAWL_OK;
+    return claim_set(
+        decide, act, none,
+        wf_text(decide, "the credential of %.*s is no longer valid", TEXT_OF(act->task.by)));
 }
 
 static enum pawl_error data_check(struct decide *decide, struct act *act, struct bytes data)
@@ -270,7 +298,7 @@ static enum pawl_error operate(struct decide *decide, struct act *act)
     const struct msg_task_act *asked = &decide->command->task;
     const struct bytes space = act->run.row.namespace_name, claimant = act->task.by;
     if (asked->act == TASK_RELEASE) {
-        TRY(claim_set(decide, act, bytes_of(NULL, 0)));
+        TRY(claim_set(decide, act, bytes_of(NULL, 0), asked->reason));
         return claimant.size > 0
                    ? wf_audit_counted(decide, space, "task-released",
                                       wf_text(decide, "claimed by %.*s", TEXT_OF(claimant)),
@@ -340,6 +368,8 @@ enum pawl_error wf_task_act(struct decide *decide)
     assert(act.token != NULL && act.task.decided_us == 0);
     assert(act.token->row.awaited.is_human &&
            step_state_of(&act.token->row.awaited) == STEP_DETACHED);
+    if (!is_operator(decide))
+        TRY(lapsed_claim_release(decide, &act));
     if (!is_operator(decide) && act.task.by.size > 0 &&
         !bytes_equal(act.task.by, act.viewer.name) &&
         !(asked->act == TASK_RELEASE && act.viewer.is_admin))
@@ -353,8 +383,8 @@ enum pawl_error wf_task_act(struct decide *decide)
     else if (asked->act == TASK_COMPLETE)
         TRY(complete(decide, &act));
     else
-        TRY(claim_set(decide, &act,
-                      asked->act == TASK_CLAIM ? act.viewer.name : bytes_of(NULL, 0)));
+        TRY(claim_set(decide, &act, asked->act == TASK_CLAIM ? act.viewer.name : bytes_of(NULL, 0),
+                      bytes_of(NULL, 0)));
     TRY(wf_run_finish(decide, &act.run));
     return answer_keep(decide, &act);
 }

@@ -13,6 +13,7 @@
 #define DECISION_MARK UINT64_C(0x68756d616e) /* "human" */
 
 enum { ANSWER_TEXT_BYTES_MAX = 2000 };
+enum { DETAILS_BYTES_MAX = 16 << 10 }; /* one entry deletes the rows of many decisions */
 
 struct bytes wf_decision_key(struct arena *arena, struct id128 run, uint32_t number)
 {
@@ -27,8 +28,7 @@ struct bytes wf_decider_name(struct arena *arena, const struct task_viewer *view
     return arena_copy(arena, bytes_string(name));
 }
 
-/* Returns the title of the alternative that has this constant, or no bytes. */
-static struct bytes label_find(struct bytes schema, struct bytes answer)
+struct bytes wf_choice_label(struct bytes schema, struct bytes answer)
 {
     struct bytes alternatives = value_map_part(schema, BYTES_LITERAL("oneOf")), each;
     if (alternatives.size == 0)
@@ -48,7 +48,8 @@ void wf_answer_pack(struct buffer *out, struct bytes arguments, struct bytes dat
     const struct bytes reason = value_map_string(data, BYTES_LITERAL("reason"));
 
     pack_optional_value(out, "answer", answer);
-    pack_optional_string(out, "label", utf8_cut(label_find(field.value, answer), NAME_BYTES_MAX));
+    pack_optional_string(out, "label",
+                         utf8_cut(wf_choice_label(field.value, answer), NAME_BYTES_MAX));
     pack_optional_string(out, "reason", utf8_cut(reason, ANSWER_TEXT_BYTES_MAX));
 }
 
@@ -60,6 +61,59 @@ static struct bytes inbox_key(struct arena *arena, struct bytes namespace_name, 
     be64_put(tail, ~task->decided_us); /* replaces the due time; scans only run forward */
     return wf_inbox_key(arena, namespace_name, INBOX_DECIDED, task->decider,
                         bytes_of(tail, sizeof tail));
+}
+
+/* Packs the schemas of the members of `data`. Their defaults would only repeat it. */
+static void schemas_pack(struct buffer *out, struct bytes form, struct bytes data)
+{
+    const struct bytes fields = value_map_part(form, BYTES_LITERAL("properties"));
+    const struct counted schemas = counted_map(out);
+    struct node_pair field, keyword;
+    for (struct node_pairs at = node_pairs_of(fields); node_pair_next(&at, &field);) {
+        if (value_map_part(data, field.key).size == 0)
+            continue;
+
+        pack_string(out, field.key);
+        const struct counted schema = counted_map(out);
+        for (struct node_pairs in = node_pairs_of(field.value); node_pair_next(&in, &keyword);)
+            if (!bytes_equal(keyword.key, BYTES_LITERAL("default"))) {
+                pack_string(out, keyword.key);
+                pack_value(out, keyword.value);
+            }
+        counted_close(schema);
+    }
+    counted_close(schemas);
+}
+
+/* The history has only the arguments with which the task opened, and an edit can renew them. */
+static enum pawl_error details_make(struct decide *decide, struct bytes arguments,
+                                    struct bytes data, struct bytes *details_out)
+{
+    struct buffer *out = decide->scratch;
+    const size_t begin = out->size;
+    struct bytes form, schemas;
+    wf_task_form_pack(arguments, bytes_of(NULL, 0), out);
+    TRY(wf_scratch_take(decide, begin, &form));
+    schemas_pack(out, form, data);
+    TRY(wf_scratch_take(decide, begin, &schemas));
+
+    const struct {
+        const char *key;
+        struct bytes value;
+    } parts[] = {{"data", data},
+                 {"show", value_map_part(arguments, BYTES_LITERAL("show"))},
+                 {"dataSchemas", schemas}};
+    const struct counted details = counted_map(out);
+    bool is_truncated = false;
+    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+        if (out->size - begin + parts[i].value.size <= DETAILS_BYTES_MAX)
+            pack_optional_value(out, parts[i].key, parts[i].value);
+        else
+            is_truncated = true;
+    }
+    pack_optional_flag(out, "truncated", is_truncated);
+    counted_close(details);
+    return wf_scratch_take(decide, begin, details_out);
 }
 
 static enum pawl_error listing_add(struct decide *decide, struct run *run,
@@ -75,6 +129,11 @@ static enum pawl_error listing_add(struct decide *decide, struct run *run,
     wf_answer_pack(decide->scratch, arguments, data);
     counted_close(answer);
     TRY(wf_scratch_take(decide, answer.head, &task->answer));
+
+    if (decide->context->level >= LEVEL_FULL_TASKS) {
+        task->version = run->row.version;
+        TRY(details_make(decide, arguments, data, &task->details));
+    }
 
     task->title = wf_human_title(arguments);
     task->decider = wf_decider_name(decide->arena, &viewer);

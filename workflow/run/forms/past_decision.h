@@ -1,8 +1,8 @@
 /* What remains of a human task after its decision.
  *
  * A person wants to look up their own decisions, but may not read the runs. So the task's row in
- * TABLE_TAKEN keeps its title and its answer, and an inbox row of the kind INBOX_DECIDED points to
- * it. These rows sort newest first:
+ * TABLE_TAKEN keeps what it showed and its answer, and an inbox row of the kind INBOX_DECIDED
+ * points to it. These rows sort newest first:
  *
  *     TABLE_SEARCH  shop, 'd', DECIDER, ~time, run, 2  ->  nothing
  *     TABLE_TAKEN   run, "human", 2                    ->  {decider, title, answer, ...}
@@ -18,6 +18,8 @@
 struct bytes wf_decision_key(struct arena *arena, struct id128 run, uint32_t number);
 /* Returns the name of the viewer's rows of the kind INBOX_DECIDED. No data: no memory. */
 struct bytes wf_decider_name(struct arena *arena, const struct task_viewer *viewer);
+/* Returns the title of the schema's alternative that has this constant, or no bytes. */
+struct bytes wf_choice_label(struct bytes schema, struct bytes answer);
 /* Packs the pairs `answer`, `label` and `reason`, as far as the form's data has them. */
 void wf_answer_pack(struct buffer *out, struct bytes arguments, struct bytes data);
 

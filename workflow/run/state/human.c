@@ -30,6 +30,9 @@ static const struct field human_task_fields[] = {
     FIELD(struct human_task, decider, 11, FIELD_STRING),
     FIELD(struct human_task, title, 12, FIELD_STRING),
     FIELD(struct human_task, answer, 13, FIELD_BINARY),
+    FIELD(struct human_task, claimant_key, 14, FIELD_BINARY),
+    FIELD(struct human_task, version, 15, FIELD_STRING),
+    FIELD(struct human_task, details, 16, FIELD_BINARY),
 };
 const struct schema schema_human_task = SCHEMA("human-task", struct human_task, human_task_fields);
 
@@ -127,6 +130,13 @@ struct bytes wf_human_title(struct bytes arguments)
     return utf8_cut(value_map_string(arguments, BYTES_LITERAL("title")), TITLE_BYTES_MAX);
 }
 
+enum pawl_error wf_human_candidates_read(struct arena *arena, struct bytes map,
+                                         struct human_task *task, struct pawl_diag *diag)
+{
+    TRY(names_read(arena, map, "users", &task->users, diag));
+    return names_read(arena, map, "groups", &task->groups, diag);
+}
+
 enum pawl_error wf_human_arguments_read(struct arena *arena, struct bytes arguments,
                                         struct human_task *task_out, struct pawl_diag *diag)
 {
@@ -137,8 +147,7 @@ enum pawl_error wf_human_arguments_read(struct arena *arena, struct bytes argume
                          arguments.size, ARGUMENTS_BYTES_MAX);
     if (title.size == 0)
         return diag_fail(diag, PAWL_E_INVALID, "'title' must be a string that is not empty");
-    TRY(names_read(arena, arguments, "users", &task.users, diag));
-    TRY(names_read(arena, arguments, "groups", &task.groups, diag));
+    TRY(wf_human_candidates_read(arena, arguments, &task, diag));
     TRY(names_read(arena, arguments, "except", &task.except, diag));
     if (task.users.count + task.groups.count == 0)
         return diag_fail(diag, PAWL_E_INVALID, "it has no candidates; specify 'users' or 'groups'");
@@ -434,7 +443,7 @@ enum pawl_error wf_human_reassign(struct decide *decide, const struct run *run,
                          "nothing was changed",
                          TEXT_OF(asked->from));
     if (asked->from.size == 0 || bytes_equal(task->by, asked->from))
-        task->by = bytes_of(NULL, 0);
+        task->by = task->claimant_key = bytes_of(NULL, 0);
     TRY(names_change(decide, &task->users, asked->from, asked->users));
     TRY(names_change(decide, &task->groups, bytes_of(NULL, 0), asked->groups));
     for (size_t i = 0; i < asked->users.count; i++)

@@ -14,6 +14,7 @@
 enum {
     HUMAN_ID_BYTES = 48,
     INBOX_TAIL_BYTES = 28, /* the end of an inbox key: a time, the run and the number */
+    LEVEL_FULL_TASKS = 17, /* a claim names its credential, and a decision keeps its details */
 };
 
 struct human_task {
@@ -24,9 +25,12 @@ struct human_task {
     struct bytes by;                   /* has claimed it; once it is decided, has decided it */
     uint64_t decided_us;
     struct list except_subjects; /* struct bytes: of the names in `except` when it opened */
+    struct bytes claimant_key;   /* see forms/claim.h */
     /* Of a listed decision (forms/past_decision.h), and otherwise empty: */
     struct bytes decider, title;
-    struct bytes answer; /* a map; see wf_answer_pack */
+    struct bytes answer;  /* a map; see wf_answer_pack */
+    struct bytes version; /* of the definition */
+    struct bytes details; /* {show, data, dataSchemas, truncated} */
 };
 extern const struct schema schema_human_task;
 
@@ -41,6 +45,9 @@ MUST_USE enum pawl_error wf_human_admit(enum human_standing standing, struct rea
 MUST_USE enum pawl_error wf_human_arguments_read(struct arena *arena, struct bytes arguments,
                                                  struct human_task *task_out,
                                                  struct pawl_diag *diag);
+/* Reads the members `users` and `groups` of a map. PAWL_E_INVALID. */
+MUST_USE enum pawl_error wf_human_candidates_read(struct arena *arena, struct bytes map,
+                                                  struct human_task *task, struct pawl_diag *diag);
 /* A title often quotes a requester's text, so a long one is shortened instead of rejected. */
 struct bytes wf_human_title(struct bytes arguments);
 /* Sets *is_found_out if the step is the open task of that number, and then *task_out. */

@@ -397,6 +397,7 @@ class RequestFieldChange(TypedDict):
     before: NotRequired[Any]
     after: NotRequired[Any]
     byOperator: NotRequired[bool]
+    restored: NotRequired[bool]
 
 
 class RequestReturn(TypedDict):
@@ -429,6 +430,7 @@ class RequestDetails(TypedDict):
     returns: NotRequired[list[RequestReturn]]
     missedDeadlines: NotRequired[list[RequestMissedDeadline]]
     changedSinceDecision: NotRequired[bool]
+    stalled: NotRequired[bool]
 
 
 class PastDecision(TypedDict):
@@ -454,6 +456,9 @@ class HumanTask(TypedDict):
     decision: NotRequired[PastDecision]
     revision: NotRequired[str]
     lineage: NotRequired[str]
+    data: NotRequired[Any]
+    dataSchemas: NotRequired[Any]
+    truncated: NotRequired[bool]
 
 
 class HumanTaskChange(TypedDict):

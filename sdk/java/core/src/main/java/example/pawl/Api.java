@@ -392,13 +392,14 @@ public final class Api {
       @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
       @Nullable Object form, @Nullable List<String> requiredToReject,
       @Nullable RequestDetails request, @Nullable String requestTitle, @Nullable String requestedBy,
-      @Nullable PastDecision decision, @Nullable String revision, @Nullable String lineage) {
+      @Nullable PastDecision decision, @Nullable String revision, @Nullable String lineage,
+      @Nullable Object data, @Nullable Object dataSchemas, boolean truncated) {
     /** Sets the components of later releases to null or false. */
     public HumanTask(String id, String namespace, String title, Instant openedAt,
         @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
         @Nullable Object form) {
       this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, null, null, null, null,
-          null, null, null);
+          null, null, null, null, null, false);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -406,7 +407,7 @@ public final class Api {
         @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
         @Nullable Object form, @Nullable List<String> requiredToReject) {
       this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, requiredToReject, null,
-          null, null, null, null, null);
+          null, null, null, null, null, null, null, false);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -415,7 +416,7 @@ public final class Api {
         @Nullable Object form, @Nullable List<String> requiredToReject,
         @Nullable RequestDetails request) {
       this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, requiredToReject, request,
-          null, null, null, null, null);
+          null, null, null, null, null, null, null, false);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -425,7 +426,18 @@ public final class Api {
         @Nullable RequestDetails request, @Nullable String requestTitle,
         @Nullable String requestedBy, @Nullable PastDecision decision) {
       this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, requiredToReject, request,
-          requestTitle, requestedBy, decision, null, null);
+          requestTitle, requestedBy, decision, null, null, null, null, false);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public HumanTask(String id, String namespace, String title, Instant openedAt,
+        @Nullable Instant dueAt, @Nullable String claimedBy, @Nullable Object show,
+        @Nullable Object form, @Nullable List<String> requiredToReject,
+        @Nullable RequestDetails request, @Nullable String requestTitle,
+        @Nullable String requestedBy, @Nullable PastDecision decision, @Nullable String revision,
+        @Nullable String lineage) {
+      this(id, namespace, title, openedAt, dueAt, claimedBy, show, form, requiredToReject, request,
+          requestTitle, requestedBy, decision, revision, lineage, null, null, false);
     }
   }
 
@@ -527,14 +539,15 @@ public final class Api {
       @Nullable String requestedBy, @Nullable Object fields, @Nullable Object fieldSchemas,
       @Nullable List<RequestDecision> decisions, boolean truncated,
       @Nullable List<RequestFieldChange> changes, @Nullable List<RequestReturn> returns,
-      @Nullable List<RequestMissedDeadline> missedDeadlines, boolean changedSinceDecision) {
+      @Nullable List<RequestMissedDeadline> missedDeadlines, boolean changedSinceDecision,
+      boolean stalled) {
     /** Sets the components of later releases to null or false. */
     public RequestDetails(String id, String namespace, String definition, String title,
         String status, Instant submittedAt, @Nullable Instant finishedAt, @Nullable Object outcome,
         @Nullable String requestedBy, @Nullable Object fields, @Nullable Object fieldSchemas,
         @Nullable List<RequestDecision> decisions, boolean truncated) {
       this(id, namespace, definition, title, status, submittedAt, finishedAt, outcome, requestedBy,
-          fields, fieldSchemas, decisions, truncated, null, null, null, false);
+          fields, fieldSchemas, decisions, truncated, null, null, null, false, false);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -544,13 +557,31 @@ public final class Api {
         @Nullable List<RequestDecision> decisions, boolean truncated,
         @Nullable List<RequestFieldChange> changes) {
       this(id, namespace, definition, title, status, submittedAt, finishedAt, outcome, requestedBy,
-          fields, fieldSchemas, decisions, truncated, changes, null, null, false);
+          fields, fieldSchemas, decisions, truncated, changes, null, null, false, false);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public RequestDetails(String id, String namespace, String definition, String title,
+        String status, Instant submittedAt, @Nullable Instant finishedAt, @Nullable Object outcome,
+        @Nullable String requestedBy, @Nullable Object fields, @Nullable Object fieldSchemas,
+        @Nullable List<RequestDecision> decisions, boolean truncated,
+        @Nullable List<RequestFieldChange> changes, @Nullable List<RequestReturn> returns,
+        @Nullable List<RequestMissedDeadline> missedDeadlines, boolean changedSinceDecision) {
+      this(id, namespace, definition, title, status, submittedAt, finishedAt, outcome, requestedBy,
+          fields, fieldSchemas, decisions, truncated, changes, returns, missedDeadlines,
+          changedSinceDecision, false);
     }
   }
 
   /** The schema RequestFieldChange. */
   public record RequestFieldChange(String field, Instant changedAt, @Nullable Object before,
-      @Nullable Object after, boolean byOperator) {}
+      @Nullable Object after, boolean byOperator, boolean restored) {
+    /** Sets the components of later releases to null or false. */
+    public RequestFieldChange(String field, Instant changedAt, @Nullable Object before,
+        @Nullable Object after, boolean byOperator) {
+      this(field, changedAt, before, after, byOperator, false);
+    }
+  }
 
   /** The schema RequestMissedDeadline. */
   public record RequestMissedDeadline(String title, Instant missedAt) {}
