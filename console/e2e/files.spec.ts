@@ -39,6 +39,14 @@ test('an employee attaches a file, and an approver downloads it', async ({ page,
   const receipt = page.getByLabel('Receipt');
   const isValid = () => receipt.evaluate((input: HTMLInputElement) => input.validity.valid);
 
+  await test.step('an empty file is no attachment', async () => {
+    await page.getByLabel('Purpose').fill('Nothing');
+    await receipt.setInputFiles({ ...file, buffer: Buffer.alloc(0) });
+    await expect(page.getByText('This file is empty.')).toBeVisible();
+    await button(page, 'Submit').click();
+    await expect(receipt).toBeFocused();
+  });
+
   await test.step('a failed upload stops the form', async () => {
     await page.route('**/files?*', (route) => route.abort(), { times: 1 });
     await receipt.setInputFiles(file);

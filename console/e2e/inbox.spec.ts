@@ -155,7 +155,7 @@ test('two people decide, one of them by keyboard on a phone @first', async ({
     await expect(other.getByRole('alert')).toContainText('teller decided first');
     await expect(other.getByLabel('Code')).toHaveValue('LATE');
     await other.reload();
-    await expect(other.getByRole('alert')).toContainText('This task is not open');
+    await expect(other.getByRole('alert')).toContainText('teller decided first');
     await other.getByRole('link', { name: 'Back to your tasks' }).click();
     await expect(other.getByText('No tasks are waiting for you')).toBeVisible();
   });

@@ -160,7 +160,7 @@ test('an invoice is edited, refused, corrected and posted', async ({ page, offic
     await expect(mia.getByRole('main')).toContainText(/Posted.*Sent back by Posting/);
     await expect(mia.getByRole('main')).not.toContainText('Account is shut');
     await expect(mia.getByRole('img', { name: 'invoice-4711.png' })).toBeVisible();
-    await expect(mia.getByText('Values that changed after your answer')).toBeVisible();
+    await expect(mia.getByText('This page shows the values on which you decided')).toBeVisible();
     await look(mia, 'decision');
   });
 

@@ -121,6 +121,7 @@ test('requester, approver and operator see one request', async ({ page, cluster 
   await look('list');
   await open('Correct your order');
   await expect(page.getByRole('region', { name: 'Decisions' })).toContainText('One is enough');
+  await expect(page.locator('.notice')).toContainText('supervisor answered “Send back”: One is');
   await page.getByLabel('Quantity').fill('1');
   await page.setViewportSize({ width: 360, height: 740 });
   await look('correction');

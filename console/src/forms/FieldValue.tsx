@@ -52,7 +52,7 @@ function Rows({
           {rows.map((row, index) => (
             <tr key={index}>
               {columns.map((column) => (
-                <td key={column.name} className={alignment(column)}>
+                <td key={column.name} className={alignment(column)} data-label={column.label}>
                   <FieldValue field={column} value={valueAt(row, column.name)} />
                 </td>
               ))}

@@ -24,7 +24,14 @@ import {
   type ControlProps,
 } from './controls';
 import { FieldValue, FieldValues } from './FieldValue';
-import { defaultOf, hintOf, type Computed, type FieldError, type FormField } from './schema';
+import {
+  defaultOf,
+  hintOf,
+  Incomputable,
+  type Computed,
+  type FieldError,
+  type FormField,
+} from './schema';
 import './forms.css';
 
 interface PartProps extends ControlProps {
@@ -49,17 +56,25 @@ function useLatest<T>(value: T) {
   return latest;
 }
 
+function Result({ field, computed }: { field: FormField; computed: Computed }) {
+  const value = valueAt(computed.value, field.name);
+  if (computed.deferred?.includes(field.name))
+    return <span className="muted">Computed after you submit</span>;
+  if (!(value instanceof Incomputable)) return <FieldValue field={field} value={value} />;
+  return (
+    <span className="field-error" role="alert" tabIndex={-1} data-incomputable>
+      {value.message}
+    </span>
+  );
+}
+
 function Results({ computed }: { computed?: Computed }) {
   return computed?.fields
     .filter(({ kind }) => kind !== 'list')
     .map((field) => (
       <div key={field.name} className="form-result" role="group" aria-label={field.label}>
         <span>{field.label}</span>
-        {computed.deferred?.includes(field.name) ? (
-          <span className="muted">Computed after you submit</span>
-        ) : (
-          <FieldValue field={field} value={valueAt(computed.value, field.name)} />
-        )}
+        <Result field={field} computed={computed} />
       </div>
     ));
 }

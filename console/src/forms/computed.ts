@@ -8,7 +8,7 @@ import type { Preview } from '../designer/model/previews';
 import { isNumeric as isNumericField, type Field } from '../designer/model/process';
 import { isObject, stringifyJson, valueAt } from '../lib/json';
 import { isNumeric } from '../lib/numbers';
-import { formOf, type Computed, type FormField } from './schema';
+import { formOf, Incomputable, type Computed, type FormField } from './schema';
 
 type Row = Record<string, unknown>;
 type Fraction = [top: bigint, bottom: bigint];
@@ -21,9 +21,12 @@ const UNITS_LIMIT = 10n ** 15n;
 
 const abs = (n: bigint) => (n < 0n ? -n : n);
 
-/** Returns a whole number of `1 / scale`, rounded half away from zero. */
+/** Returns a whole number of `1 / scale`, rounded half away from zero. It fails as in a run. */
 function rounded([top, bottom]: Fraction, scale: bigint): bigint {
+  if (bottom === 0n) throw new Incomputable('It would divide by zero.');
+
   const size = (2n * abs(top * scale) + abs(bottom)) / (2n * abs(bottom));
+  if (size >= UNITS_LIMIT) throw new Incomputable('It would be too large.');
   return top < 0n === bottom < 0n ? size : -size;
 }
 
@@ -96,16 +99,16 @@ function resultOf(field: Field, fields: Field[], row: Row, zone: string): unknow
   const inputs = inputsOf(field, fields);
   const isMissing = ({ key, emptyIsZero }: Field) =>
     inputs.includes(key) && !emptyIsZero && (row[key] ?? null) === null;
-  if (fields.some(isMissing)) return null;
+  if (fields.some(isMissing) || inputs.some((key) => row[key] instanceof Incomputable)) return null;
 
   try {
     const value = run(parseFormula(field.formula ?? '', fields), row, zone);
     if (!isNumericField(field)) return textOf(value);
 
-    const units = rounded(value as Fraction, scaleOf(field));
-    return abs(units) < UNITS_LIMIT ? Number(units) / Number(scaleOf(field)) : null;
-  } catch {
-    return null; // A divisor is 0, a date is half typed, or the formula was edited by hand.
+    return Number(rounded(value as Fraction, scaleOf(field))) / Number(scaleOf(field));
+  } catch (error) {
+    // Otherwise a date is half typed, a cell is incomputable, or the formula was edited by hand.
+    return error instanceof Incomputable ? error : null;
   }
 }
 
@@ -140,7 +143,7 @@ function shownFields(fields: Field[], members?: Preview['members']): FormField[]
 }
 
 /** A stored row also has the columns that a form does not ask for. */
-function isStored(entry: unknown, stored: unknown): boolean {
+export function isStored(entry: unknown, stored: unknown): boolean {
   if (Array.isArray(entry) && Array.isArray(stored))
     return entry.length === stored.length && entry.every((each, at) => isStored(each, stored[at]));
   if (isObject(entry) && isObject(stored))

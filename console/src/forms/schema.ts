@@ -60,6 +60,9 @@ export interface Computed {
   deferred?: string[];
 }
 
+/** Takes the place of a result at which the process would stop. Its form cannot be submitted. */
+export class Incomputable extends Error {}
+
 /** References can make a short schema describe a huge form. The remainder is entered as JSON. */
 const FIELDS_MAX = 500;
 const LINE_LENGTH_MAX = 200;
@@ -250,7 +253,7 @@ export interface FieldError {
 }
 
 /** The values of the reason `schema-mismatch`. */
-interface Mismatch {
+export interface Mismatch {
   path?: string;
   problem?: string;
   missing?: string;
@@ -279,4 +282,18 @@ function locate(field: FormField, path: string[], mismatch: Mismatch): FieldErro
 export function fieldErrorOf(form: FormField, error: unknown): FieldError | undefined {
   if (!(error instanceof ApiError) || error.reason !== 'schema-mismatch') return undefined;
   return error.values.problem ? locate(form, [], error.values) : undefined;
+}
+
+/** Describes a mismatch by the labels of the form, as in "Lines 2, Amount: This field is required." */
+export function mismatchText(form: FormField, mismatch: Mismatch): string {
+  const { path, message } = locate(form, [], mismatch) ?? {};
+  if (!path || !message) return capitalize(`${mismatch.problem}.`);
+
+  let [field, place]: [FormField | undefined, string] = [form, ''];
+  for (const name of path) {
+    const item: FormField | undefined = field?.item;
+    field = item ?? field?.fields.find((each) => each.name === name);
+    place += item ? ` ${Number(name) + 1}` : `${place && ', '}${field?.label}`;
+  }
+  return `${place}: ${message}`;
 }

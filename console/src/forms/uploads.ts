@@ -10,7 +10,7 @@ export function trackUpload(upload: Promise<void>): void {
   void upload.then(() => running.delete(upload));
 }
 
-/** Calls `send` once the form has its files, unless one has failed or an entry is invalid. */
+/** Calls `send` once the form has its files, unless one has failed or a value is invalid. */
 export function useSubmit() {
   const [isWaiting, setWaiting] = useState(false);
   async function submit(form: HTMLFormElement | null, send: () => void): Promise<void> {
@@ -19,7 +19,12 @@ export function useSubmit() {
     setWaiting(false);
 
     // The user may have left the page meanwhile.
-    if (form?.isConnected && form.reportValidity()) send();
+    if (!form?.isConnected || !form.reportValidity()) return;
+
+    // A result is no control, so the browser does not validate it.
+    const incomputable = form.querySelector<HTMLElement>('[data-incomputable]');
+    if (incomputable) incomputable.focus();
+    else send();
   }
   return { isWaiting, submit };
 }

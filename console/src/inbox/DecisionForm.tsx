@@ -13,7 +13,7 @@ import { stringifyJson } from '../lib/json';
 import { Button, Dialog, ErrorState, Notice, toast } from '../ui';
 import { dataOf, decisionFormOf, isRejection, type Answer } from './answers';
 import { Changed } from './RequestView';
-import { differencesOf, rebased, type TaskView } from './revisions';
+import { differencesOf, displacedOf, proposalsOf, rebased, type TaskView } from './revisions';
 import { Shown } from './Shown';
 
 interface DecisionOptions {
@@ -52,7 +52,7 @@ export function useDecision(view: TaskView, { send, ...callbacks }: DecisionOpti
   const [value, setValue, discardDraft] = useEntries(task.id, form);
   const mutation = useChange({
     mutationFn(answer: Answer) {
-      const data = dataOf(form, answer, value, task.requiredToReject);
+      const data = dataOf(form, answer, value, task.requiredToReject, displacedOf(view));
       const body = { data, revision: seen.task.revision };
       return sendOnce([task.id, body], (requestId) => send(body, requestId));
     },
@@ -124,6 +124,7 @@ export function DecisionForm({ decision, problem, closed, isBusy, onDone }: Deci
     if (answer.givesUp) send();
     else void submit(element.current, send);
   };
+  const proposals = proposalsOf(decision);
   const ownError = rejection ? 'The task is still open. Correct the marked field.' : error;
   // Enter in a field must not choose an answer.
   return (
@@ -137,6 +138,14 @@ export function DecisionForm({ decision, problem, closed, isBusy, onDone }: Deci
         <p>
           <Shown value={form.description} />
         </p>
+      )}
+      {proposals.length > 0 && (
+        <Notice title="This form starts with changes from the previous round">
+          {proposals.map((difference, at) => (
+            <Changed key={at} {...difference} />
+          ))}
+          <p>If you leave them in the form, they are recorded as yours.</p>
+        </Notice>
       )}
       {form && (form.kind !== 'object' || form.fields.length > 0) && (
         <SchemaForm

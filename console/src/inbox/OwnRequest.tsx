@@ -8,9 +8,9 @@ import { allows } from '../shell/permissions';
 import { useSession } from '../shell/session';
 import { Button, Card, Dialog, ErrorState, Loaded, Notice, toast } from '../ui';
 import { DecisionForm, useDecision } from './DecisionForm';
-import { Heading, TaskStatus, useDates } from './parts';
+import { Heading, stalledText, TaskStatus, useDates } from './parts';
 import { isMissing, RequestLink } from './RequestLink';
-import { RequestView } from './RequestView';
+import { answerOf, RequestView } from './RequestView';
 import type { TaskView } from './revisions';
 import { Shown } from './Shown';
 import { WithViewer } from './Viewer';
@@ -94,15 +94,40 @@ function Holders({ holders = [] }: Pick<Request, 'holders'>) {
   ));
 }
 
+/** Names who has given the request to its requester, and why. */
+function Sender({ request: { returns, decisions = [] } }: { request: Request }) {
+  const { name } = useSession();
+  const back = returns?.findLast(({ returnedAt }) =>
+    decisions.every(({ decidedAt }) => decidedAt <= returnedAt),
+  );
+  // Only a designed process records its returns. In any other, the last answer comes closest.
+  const sender = back
+    ? decisions.findLast(({ label, outdated }) => label && label === back.label && !outdated)
+    : decisions.at(-1);
+  const reason = back?.reason ?? sender?.reason;
+  if (!back && (!sender || sender.actor === name)) return null;
+
+  const actor = sender && <bdi>{sender.actor}</bdi>;
+  return (
+    <p className="wrap">
+      {back && (
+        <>
+          Sent back by <bdi>{back.block}</bdi>
+          {actor && <> ({actor})</>}
+        </>
+      )}
+      {!back && sender && (
+        <>
+          {actor} answered “{answerOf(sender)}”
+        </>
+      )}
+      {reason && `: ${reason}`}
+    </p>
+  );
+}
+
 function Content({ request }: { request: Request }) {
   const [isWithdrawing, setWithdrawing] = useState(false);
-  const back = request.returns?.findLast(
-    ({ returnedAt }) => !request.decisions?.some(({ decidedAt }) => decidedAt > returnedAt),
-  );
-  const sender = request.decisions?.findLast(
-    ({ label, outdated }) => back?.label !== undefined && label === back.label && !outdated,
-  );
-  const reason = back?.reason ?? sender?.reason;
   // A task that replaces another keeps its entries, unless the other one was answered.
   const [answers, setAnswers] = useState<Record<string, number>>({});
   const tasks = request.tasks?.map((task) => {
@@ -118,20 +143,14 @@ function Content({ request }: { request: Request }) {
         {request.cancellable && <Button onClick={() => setWithdrawing(true)}>Withdraw</Button>}
       </div>
       <Holders holders={request.holders} />
+      {request.stalled && (
+        <Notice tone="warning" title="This request is on hold">
+          <span className="wrap">{stalledText(request.id)}</span>
+        </Notice>
+      )}
       {request.tasks && (
         <Notice tone="warning" title="This request waits for you">
-          {back && (
-            <p className="wrap">
-              Sent back by <bdi>{back.block}</bdi>
-              {sender && (
-                <>
-                  {' '}
-                  (<bdi>{sender.actor}</bdi>)
-                </>
-              )}
-              {reason && `: ${reason}`}
-            </p>
-          )}
+          <Sender request={request} />
           Your task is at the end of this page.
         </Notice>
       )}

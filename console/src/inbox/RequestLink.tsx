@@ -8,6 +8,7 @@ import { inboxLink, requestsLink } from '../shell/links';
 import { allows } from '../shell/permissions';
 import { useSession } from '../shell/session';
 import { Empty, Icon, Loaded } from '../ui';
+import { outcomeOf } from './outcomes';
 import { Heading } from './parts';
 
 interface Path {
@@ -45,22 +46,38 @@ async function isOwn(path: Path, signal: AbortSignal): Promise<boolean> {
   }
 }
 
+/** Returns the error that names what has closed the viewer's last task, if there was one. */
+async function closureOf({ namespace, id }: Path, signal: AbortSignal): Promise<unknown> {
+  try {
+    const path = { namespace, taskId: id };
+    await api.get('/v1/namespaces/{namespace}/tasks/{taskId}', { path, signal });
+  } catch (error) {
+    if (!isMissing(error)) throw error;
+    if ((error as ApiError).values.cause) return error;
+  }
+  return undefined;
+}
+
 export function RequestLink({ path }: { path: Path }) {
   const { namespace, id } = path;
-  const { permissions } = useSession();
+  const { name, permissions } = useSession();
   const query = useQuery({
     queryKey: ['request-link', namespace, id],
     queryFn: async ({ signal }) => {
-      const tasks = allows(permissions, 'work', namespace) ? await tasksOf(path, signal) : [];
-      const mayOwn = tasks.length === 0 && allows(permissions, 'request', namespace);
-      return { tasks, isRequester: mayOwn && (await isOwn(path, signal)) };
+      const mayWork = allows(permissions, 'work', namespace);
+      const tasks = mayWork ? await tasksOf(path, signal) : [];
+      if (tasks.length > 0) return { tasks };
+
+      const isRequester = allows(permissions, 'request', namespace) && (await isOwn(path, signal));
+      const closure = mayWork && !isRequester && (await closureOf(path, signal));
+      return { tasks, isRequester, closed: outcomeOf(closure, name) };
     },
     refetchInterval: POLL_MS,
     gcTime: 0,
   });
   return (
     <Loaded query={query}>
-      {({ tasks, isRequester }) => {
+      {({ tasks, isRequester, closed }) => {
         const linkTo = (task?: string) => inboxLink({ namespace, task });
         if (tasks.length === 1) return <Navigate replace to={linkTo(tasks[0]?.id)} />;
         if (isRequester)
@@ -72,7 +89,7 @@ export function RequestLink({ path }: { path: Path }) {
             {tasks.length === 0 ? (
               <div className="card">
                 <Empty icon="inbox" title="No task of this request waits for you">
-                  It may have been completed, or it is assigned to other people.{' '}
+                  {closed ? `${closed.title}.` : 'Its tasks are assigned to other people.'}{' '}
                   <Link to={inboxLink()}>Open your inbox</Link>
                 </Empty>
               </div>

@@ -24,6 +24,8 @@ const STATUSES: Record<Request['status'], [Tone, string]> = {
   cancelled: ['warning', 'Cancelled'],
 };
 
+const STALLED: [Tone, string] = ['warning', 'On hold'];
+
 /** By the member `ended_by` of a designed request's outcome. */
 const ENDINGS = new Map<unknown, Tone>([
   ['end', 'success'],
@@ -46,8 +48,12 @@ export function partsOf(outcome: unknown): { label?: string; rest?: unknown } {
   };
 }
 
-export function RequestStatus({ status, outcome }: Pick<Request, 'status' | 'outcome'>) {
-  const [tone, label] = STATUSES[status];
+export function RequestStatus({
+  status,
+  stalled,
+  outcome,
+}: Pick<Request, 'status' | 'stalled' | 'outcome'>) {
+  const [tone, label] = stalled ? STALLED : STATUSES[status];
   return (
     <Badge dot tone={ENDINGS.get(valueAt(outcome, 'ended_by')) ?? tone}>
       {partsOf(outcome).label ?? label}
@@ -61,7 +67,7 @@ export function answerOf({ answer, label }: Pick<Decision, 'answer' | 'label'>):
   return answer === undefined ? 'Completed' : plainText(answer);
 }
 
-export function Changed({ label, field, before, after }: Difference) {
+export function Changed({ label, field, before, after, restored }: Difference) {
   const shown = (value: unknown) =>
     value === null ? 'empty' : <FieldValue field={field} value={value} />;
   return (
@@ -77,6 +83,7 @@ export function Changed({ label, field, before, after }: Difference) {
             </>
           )}
           <ins>{shown(after)}</ins>
+          {restored && <span className="muted"> (restored by the return)</span>}
         </>
       )}
     </div>
@@ -170,11 +177,13 @@ interface RequestViewProps {
   request: Request;
   /** Folds the earlier rounds and omits the reference, so that a form below stays within reach. */
   isBrief?: boolean;
+  /** The status is known to be out of date. */
+  hidesStatus?: boolean;
   /** More data, which follows the fields. */
   children?: ReactNode;
 }
 
-export function RequestView({ request, isBrief, children }: RequestViewProps) {
+export function RequestView({ request, isBrief, hidesStatus, children }: RequestViewProps) {
   const { id, requestedBy, submittedAt, fields, fieldSchemas, outcome, decisions = [] } = request;
   const dates = useDates();
   const described = useMemo(() => fieldsOf({ properties: fieldSchemas }), [fieldSchemas]);
@@ -204,7 +213,7 @@ export function RequestView({ request, isBrief, children }: RequestViewProps) {
   return (
     <div className="request stack">
       <div className="row muted small">
-        <RequestStatus status={request.status} outcome={outcome} />
+        {!hidesStatus && <RequestStatus {...request} />}
         <span className="wrap">
           Submitted by <bdi>{requestedBy}</bdi>,{' '}
           <time dateTime={submittedAt}>{dates.format(Date.parse(submittedAt))}</time>

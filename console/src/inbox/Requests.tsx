@@ -8,20 +8,21 @@ import { allows, allowsSomewhere } from '../shell/permissions';
 import { useSession } from '../shell/session';
 import { Badge, Button, Empty, Icon, Loaded } from '../ui';
 import { OwnRequest } from './OwnRequest';
-import { Heading, useDates } from './parts';
+import { Heading, stalledText, useDates } from './parts';
 import { RequestLink } from './RequestLink';
 import { RequestPage } from './RequestPage';
 import { partsOf, RequestStatus } from './RequestView';
+import { SearchBox, useSearchWords } from './SearchBox';
 import { Shown } from './Shown';
 
 type Request = Schemas['SubmittedRequest'];
 
 const POLL_MS = 5000;
 
-function Item({ request }: { request: Request }) {
-  const { id, namespace, title, status, submittedAt, outcome, tasks } = request;
+function Item({ request, q }: { request: Request; q?: string }) {
+  const { id, namespace, title, status, stalled, submittedAt, outcome, tasks } = request;
   const dates = useDates();
-  const link = requestsLink('requests', { namespace, request: id });
+  const link = requestsLink('requests', { q, namespace, request: id });
   const { rest } = partsOf(outcome);
   return (
     <li>
@@ -34,7 +35,7 @@ function Item({ request }: { request: Request }) {
             Submitted {dates.format(Date.parse(submittedAt))}
           </time>
         </div>
-        <RequestStatus status={status} outcome={outcome} />
+        <RequestStatus {...request} />
       </div>
       {tasks?.map((task) => (
         <p key={task.id} className="row small wrap">
@@ -43,6 +44,7 @@ function Item({ request }: { request: Request }) {
         </p>
       ))}
       {rest !== undefined && <Shown value={rest} />}
+      {stalled && <p className="muted small wrap">{stalledText(id)}</p>}
       {status === 'failed' && (
         <p className="muted small wrap">
           It could not be processed. Give an administrator this reference: {id}
@@ -52,13 +54,24 @@ function Item({ request }: { request: Request }) {
   );
 }
 
+function Nothing({ q, hasMore }: { q?: string; hasMore: boolean }) {
+  if (hasMore) return <Empty icon="search" title="Nothing was found so far" />;
+  if (q) return <Empty icon="search" title="No request has all of these words" />;
+  return (
+    <Empty icon="inbox" title="You have no requests">
+      After you submit one, its status and outcome appear here.
+    </Empty>
+  );
+}
+
 function RequestList() {
+  const q = useSearchWords();
   const list = usePages(
-    ['requests'],
-    async (query, signal) => {
+    ['requests', q],
+    async (page, signal) => {
       const { requests, next } = await api.get('/v1/namespaces/{namespace}/requests', {
         path: { namespace: '-' },
-        query,
+        query: { ...page, q },
         signal,
       });
       return { rows: requests, next };
@@ -73,18 +86,17 @@ function RequestList() {
           New request
         </Link>
       </div>
+      <SearchBox label="Search your requests" />
       <Loaded query={list}>
         {(requests) =>
-          requests.length === 0 && !list.hasMore ? (
+          requests.length === 0 ? (
             <div className="card">
-              <Empty icon="inbox" title="You have no requests">
-                After you submit one, its status and outcome appear here.
-              </Empty>
+              <Nothing q={q} hasMore={list.hasMore} />
             </div>
           ) : (
             <ul className="card inbox-list inbox-requests" aria-label="Requests">
               {requests.map((request) => (
-                <Item key={request.id} request={request} />
+                <Item key={request.id} request={request} q={q} />
               ))}
             </ul>
           )
@@ -92,7 +104,7 @@ function RequestList() {
       </Loaded>
       {list.hasMore && (
         <Button busy={list.isLoadingMore} onClick={list.loadMore}>
-          Show more
+          {q ? 'Search further' : 'Show more'}
         </Button>
       )}
     </>
@@ -148,7 +160,9 @@ function FormList() {
 export default function Requests() {
   const { name, permissions } = useSession();
   const [params] = useSearchParams();
-  const [namespace, form, id] = ['namespace', 'form', 'request'].map((key) => params.get(key));
+  const [namespace, form, id, q] = ['namespace', 'form', 'request', 'q'].map(
+    (key) => params.get(key) || undefined,
+  );
   const wantsTask = params.get('view') === 'task';
   if (namespace && id && (wantsTask || !allows(permissions, 'request', namespace)))
     return <RequestLink key={id} path={{ namespace, id }} />;
@@ -170,7 +184,7 @@ export default function Requests() {
     content = <RequestPage key={`${namespace}/${form}`} path={{ namespace, name: form }} />;
   return (
     <>
-      <Link className="inbox-back" to={requestsLink('requests')}>
+      <Link className="inbox-back" to={requestsLink('requests', { q })}>
         <Icon name="left" /> Your requests
       </Link>
       {content}

@@ -1,19 +1,17 @@
 /** A person's open tasks or past decisions. The cluster searches them, so no page is left out. */
 
-import { useEffect, useRef } from 'react';
 import { Link } from 'react-router';
 import { api, type Schemas } from '../api/client';
 import { usePages } from '../api/pages';
-import { useDebounced, useSearchParam } from '../lib/hooks';
 import { inboxLink } from '../shell/links';
-import { Badge, Button, Empty, Icon, Input, Loaded } from '../ui';
+import { Badge, Button, Empty, Icon, Loaded } from '../ui';
 import { Heading, LIST_KEY, TaskStatus, useDates } from './parts';
 import { answerOf } from './RequestView';
+import { SearchBox, useSearchWords } from './SearchBox';
 
 type Task = Schemas['HumanTask'];
 
 const POLL_MS = 5000;
-const TYPING_MS = 250;
 
 function Subject({ task: { title, requestTitle = '', requestedBy } }: { task: Task }) {
   return (
@@ -61,28 +59,6 @@ function Decided({
   );
 }
 
-function SearchBox({ label }: { label: string }) {
-  const [words, setWords] = useSearchParam('q');
-  const box = useRef<HTMLDivElement>(null);
-
-  // The URL lags behind the keyboard, so it only replaces the text after a navigation.
-  useEffect(() => {
-    const input = box.current?.querySelector('input');
-    if (input && input !== document.activeElement) input.value = words;
-  }, [words]);
-  return (
-    <div ref={box} role="search">
-      <Input
-        type="search"
-        aria-label={label}
-        placeholder={label}
-        maxLength={256}
-        onChange={({ target }) => setWords(target.value)}
-      />
-    </div>
-  );
-}
-
 interface TaskListProps {
   workflow?: string;
   isDecided?: boolean;
@@ -109,9 +85,7 @@ function Nothing({ workflow, isDecided, q }: TaskListProps & { q?: string }) {
 }
 
 export function TaskList({ workflow, isDecided }: TaskListProps) {
-  // A copied amount has no-break spaces.
-  const words = useSearchParam('q')[0].replace(/\s/g, ' ').trim();
-  const q = useDebounced(words, TYPING_MS) || undefined;
+  const q = useSearchWords();
   const noun = isDecided ? 'decisions' : 'tasks';
   const list = usePages(
     [LIST_KEY, workflow, noun, q],

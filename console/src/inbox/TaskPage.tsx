@@ -29,6 +29,8 @@ type HumanTask = Schemas['HumanTask'];
 interface TaskProps {
   task: HumanTask;
   back: string;
+  /** The error of a read, which alone names what has closed the task. */
+  closure?: unknown;
   /** Reads the task again, or finds the one that has replaced it. */
   onOutdated: () => Promise<void>;
 }
@@ -36,17 +38,18 @@ interface TaskProps {
 const taskAt = (path: TaskPageProps['path'], signal?: AbortSignal) =>
   api.get('/v1/namespaces/{namespace}/tasks/{taskId}', { path, signal });
 
-/** Returns the task as it is now, or its replacement after a migration, if there is one. */
-async function currentOf({ namespace, id, lineage }: HumanTask): Promise<HumanTask | undefined> {
+/** Returns the task as it is now, or its replacement after a migration. Rejects if it is closed. */
+async function currentOf({ namespace, id, lineage }: HumanTask): Promise<HumanTask> {
   try {
     return await taskAt({ namespace, taskId: id });
   } catch (error) {
-    if (!isMissing(error) || !lineage) return undefined;
-  }
+    if (!isMissing(error) || !lineage) throw error;
 
-  const others = await tasksOf({ namespace, id: id.slice(0, id.lastIndexOf('-')) });
-  const successor = others.find((other) => other.lineage === lineage);
-  return successor && taskAt({ namespace, taskId: successor.id });
+    const others = await tasksOf({ namespace, id: id.slice(0, id.lastIndexOf('-')) });
+    const successor = others.find((other) => other.lineage === lineage);
+    if (!successor) throw error;
+    return taskAt({ namespace, taskId: successor.id });
+  }
 }
 
 const isOutdated = (error: Error) =>
@@ -69,7 +72,7 @@ function Closed({ outcome, back }: { outcome: Outcome; back: string }) {
   );
 }
 
-function Task({ task, back, onOutdated }: TaskProps) {
+function Task({ task, back, closure, onOutdated }: TaskProps) {
   const { namespace, id, request } = task;
   const path = { namespace, taskId: id };
   const { name, permissions } = useSession();
@@ -110,7 +113,7 @@ function Task({ task, back, onOutdated }: TaskProps) {
     setClaimedBy(task.claimedBy);
   }
   const error = decision.changes ? null : (claim.error ?? decision.mutation.error);
-  const outcome = outcomeOf(error, name);
+  const outcome = outcomeOf(closure ?? error, name);
   const confirm = () => {
     claim.reset();
     decision.confirm();
@@ -158,7 +161,7 @@ function Task({ task, back, onOutdated }: TaskProps) {
       >
         {request ? (
           <Card title={request.title}>
-            <RequestView isBrief request={request}>
+            <RequestView isBrief hidesStatus={outcome?.isClosed} request={request}>
               {shown}
             </RequestView>
           </Card>
@@ -175,7 +178,8 @@ export default function TaskPage({ path, back }: TaskPageProps) {
   const navigate = useNavigate();
   const [params] = useSearchParams();
   const [renewed, setRenewed] = useState<{ asked: string; task: HumanTask }>();
-  // Read once: if another user decides meanwhile, only the answer to a decision names that user.
+  const [closure, setClosure] = useState<{ id: string; error: unknown }>();
+  // Read once, so that the page does not change while its person decides.
   const { data, error } = useQuery({
     queryKey: ['task', path],
     queryFn: ({ signal }) => taskAt(path, signal),
@@ -185,8 +189,12 @@ export default function TaskPage({ path, back }: TaskPageProps) {
   const isRenewed = renewed && [renewed.asked, renewed.task.id].includes(path.taskId);
   const task = isRenewed ? renewed.task : data;
   const renew = async () => {
-    // If this fails too, the page shows why the answer was rejected.
-    const current = task && (await currentOf(task).catch(() => undefined));
+    if (!task) return;
+
+    // After any other failure, the page shows why the answer was rejected.
+    const current = await currentOf(task).catch((error: unknown) => {
+      if (isMissing(error)) setClosure({ id: task.id, error });
+    });
     if (!current) return;
 
     setRenewed({ asked: path.taskId, task: current });
@@ -198,7 +206,15 @@ export default function TaskPage({ path, back }: TaskPageProps) {
   const outcome = outcomeOf(error, name);
   let content = error ? <ErrorState error={error} /> : <Loading />;
   if (task)
-    content = <Task key={task.lineage ?? task.id} task={task} back={back} onOutdated={renew} />;
+    content = (
+      <Task
+        key={task.lineage ?? task.id}
+        task={task}
+        back={back}
+        closure={closure?.id === task.id ? closure.error : undefined}
+        onOutdated={renew}
+      />
+    );
   else if (outcome) content = <Closed outcome={outcome} back={back} />;
   return (
     <>

@@ -97,8 +97,8 @@ function isBlank(value: unknown): boolean {
  * Returns the entries with which giving up changes nothing. A process keeps a required value that
  * the answer omits, but it empties an optional one, and one that the form then hides.
  */
-function unchanged(form: FormField): Record<string, unknown> {
-  const defaults = defaultsOf(form.fields);
+function unchanged(form: FormField, displaced?: object): Record<string, unknown> {
+  const defaults = { ...defaultsOf(form.fields), ...displaced };
   const { required } = applyRules(form.rules, { answer: SUBMIT_AGAIN });
   const hiddenCount = (value: unknown) => applyRules(form.rules, value).hidden.length;
   const isNeeded = (name: string) =>
@@ -112,10 +112,11 @@ export function dataOf(
   answer: Answer,
   value: unknown,
   requiredToReject?: string[],
+  displaced?: object,
 ): unknown {
   if (!form) return value;
   if (!answer.member) return submittedOf(form, value);
-  if (answer.givesUp) return submittedOf(form, { ...unchanged(form), ...answer.member });
+  if (answer.givesUp) return submittedOf(form, { ...unchanged(form, displaced), ...answer.member });
 
   const members = Object.entries(isObject(value) ? value : {}).filter(
     ([name, member]) =>

@@ -12,6 +12,8 @@ export interface Difference {
   field: FormField;
   before: unknown;
   after: unknown;
+  /** A return has brought the value back. */
+  restored?: boolean;
 }
 
 /**
@@ -38,6 +40,7 @@ export function inDetail(whole: Difference): Difference[] {
   return after.flatMap((row, at) =>
     columns
       .map((column) => ({
+        ...whole,
         label: `${label} ${at + 1}, ${column.label}`,
         field: column,
         before: valueAt(before[at], column.name) ?? null,
@@ -64,9 +67,11 @@ export function entriesOf(
     decision,
     differences: [],
   }));
-  for (const { field: name, changedAt: time, before, after, byOperator } of changes) {
+  for (const { field: name, changedAt: time, before, after, byOperator, restored } of changes) {
     const field = fields.find((each) => each.name === name);
-    const differences = field ? inDetail({ label: field.label, field, before, after }) : [];
+    const differences = field
+      ? inDetail({ label: field.label, field, before, after, restored })
+      : [];
     if (differences.length === 0) continue;
 
     const at = entries.findLastIndex((entry) => entry.time <= time);

@@ -16,6 +16,9 @@ const DUE = { dateStyle: 'medium', timeStyle: 'short' } as const;
 const localDates = new Intl.DateTimeFormat(undefined, DUE);
 const utcDates = new Intl.DateTimeFormat(undefined, { ...DUE, timeStyle: 'long', timeZone: 'UTC' });
 
+export const stalledText = (id: string) =>
+  `It cannot continue until an administrator attends to it. Give them this reference: ${id}`;
+
 export function useDates(): Intl.DateTimeFormat {
   return useStore(timeStyle) === 'utc' ? utcDates : localDates;
 }

@@ -1,6 +1,7 @@
 /** What has changed in a task since its person saw it, and what becomes of their entries. */
 
 import type { Schemas } from '../api/client';
+import { isStored } from '../forms/computed';
 import { fieldsOf, formOf, type FormField } from '../forms/schema';
 import { isObject, stringifyJson, valueAt } from '../lib/json';
 import { inDetail, type Difference } from './changes';
@@ -32,6 +33,27 @@ export function differencesOf(seen: TaskView, current: TaskView): Difference[] {
   return [...new Map([...old, ...now])].flatMap(([name, [field]]) => {
     const [before = null, after = null] = [old.get(name)?.[1], now.get(name)?.[1]];
     return isSame(before, after) ? [] : inDetail({ label: field.label, field, before, after });
+  });
+}
+
+/**
+ * After a return, a form starts with the entries of the previous round, which may be those of another
+ * person. Returns the request's own value for each field that starts with a different one.
+ */
+export function displacedOf({ task, request }: TaskView): Record<string, unknown> {
+  const displaced = fieldsOf(request?.returns && task.form)
+    .filter(({ name, isReadOnly }) => !isReadOnly && valueAt(request?.fieldSchemas, name))
+    .map((field) => [field, valueAt(request?.fields, field.name) ?? null] as const)
+    .filter(([field, stored]) => !isStored(field.default, stored));
+  return Object.fromEntries(displaced.map(([{ name }, stored]) => [name, stored]));
+}
+
+/** Returns the values of the request that an untouched form would replace. */
+export function proposalsOf(view: TaskView): Difference[] {
+  const displaced = displacedOf(view);
+  return fieldsOf(view.task.form).flatMap((field) => {
+    const [before = null, after = null] = [displaced[field.name], field.default];
+    return before === null ? [] : inDetail({ label: field.label, field, before, after });
   });
 }
 

@@ -7,6 +7,7 @@ import type { Field } from '../../src/designer/model/process';
 import { cronOf, nextTimes } from '../../src/designer/model/schedule';
 import { startSchema } from '../../src/designer/model/write';
 import { computedOf } from '../../src/forms/computed';
+import { Incomputable } from '../../src/forms/schema';
 import { valueAt } from '../../src/lib/json';
 import { definitionOf, verdictsOf } from '../support/engine';
 
@@ -27,13 +28,14 @@ const result = (more: Partial<Field>): Field => ({
 });
 const processOf = (...fields: Field[]) => ({ ...emptyProcess('UTC'), fields });
 
-/** A form must show what the engine will compute, and nothing where the engine stops. */
+/** A form must show what the engine will compute, and reject the entries at which it stops. */
 function expectPreview(fields: Field[], input: object, expected: object): void {
   const request = { title: '', sees: fields.map(({ key }) => key) };
   const schema = startSchema({ ...processOf(...fields), request, detailed: true });
   const shown = valueAt(computedOf(schema, input)?.value, 'result');
   const { formula } = fields.at(-1) ?? {};
-  if (formula && !formula.includes('today()'))
+  if ('incident' in expected) expect(shown, formula).toBeInstanceOf(Incomputable);
+  else if (formula && !formula.includes('today()'))
     expect(shown, formula).toEqual(valueAt(expected, 'output', 'result') ?? null);
 }
 

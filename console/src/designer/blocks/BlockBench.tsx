@@ -56,13 +56,14 @@ import { Adoption } from './Adoption';
 import { BlockInspector } from './BlockInspector';
 import { Canvas, type Gestures } from './Canvas';
 import { designOf, EditingContext, namedFields } from './context';
+import { failureOf } from './failure';
 import './inspector.css';
 import { designProblems, hasErrors, withOwn, writeChecked } from './problems';
 import { ProcessInspector } from './ProcessInspector';
 import { trialOf } from './rounds';
 import { filledIn, hideDerived, showDefaults, showingDefaults, showNewEntries } from './shown';
 import { statesOf } from './states';
-import { outputFields } from './trial';
+import { inputOf, outputFields } from './trial';
 import { TrialPanel } from './TrialPanel';
 import { ICONS, pathWords } from './words';
 
@@ -241,7 +242,14 @@ export function BlockBench(props: OpenDraft & { process: Process }) {
             <Notices editor={editor} source={source} text={text} attempts={attempts} />
             <Adoption stored={stored} onAdopt={() => edit(process)} />
             {isTesting && isComplete && (
-              <TestOutcome run={run} titlesOf={titlesOf} fields={outputFields(process)} />
+              <TestOutcome
+                run={run}
+                titlesOf={titlesOf}
+                fields={outputFields(process)}
+                failureOf={(result) =>
+                  failureOf(result, good.value, design, inputOf(design, setup))
+                }
+              />
             )}
             <Problems
               lint={lint}

@@ -26,14 +26,19 @@ interface Wording {
   titlesOf?: (path: string[]) => string[];
   /** Describes the output. Without it, the output is shown as JSON. */
   fields?: FormField[];
+  /** Explains a failure. Without it, the cluster's messages and error are shown. */
+  failureOf?: (result: TestResult) => string | undefined;
 }
 
-function Result({ result, titlesOf, fields }: Wording & { result: TestResult }) {
+function Result({ result, titlesOf, fields, failureOf }: Wording & { result: TestResult }) {
   const { mode } = useDesigner().setup;
   const { status, path, steps } = result;
   const [tone, label] = STATUSES[status];
+  const failure = mode === 'mocks' ? failureOf?.(result) : undefined;
   // Mocked steps come without expectations, so a failure only explains why a run did not finish.
-  const isExplained = mode === 'mocks' && ['completed', 'failed', 'incident'].includes(status);
+  const isExplained =
+    mode === 'mocks' &&
+    (failure !== undefined || ['completed', 'failed', 'incident'].includes(status));
   const all = titlesOf?.(path) ?? path.map(taskName);
   const names = all.slice(0, PATH_TASKS_MAX);
   const undone = titlesOf?.(
@@ -48,6 +53,7 @@ function Result({ result, titlesOf, fields }: Wording & { result: TestResult }) 
           </Badge>
           <span className="muted">after {formatDuration(result.durationMs)} of virtual time</span>
         </div>
+        {failure && <p className="field-error wrap">{failure}</p>}
         {!isExplained &&
           result.failures.map(({ message, line }, index) => (
             <p key={index} className="field-error">
@@ -58,7 +64,7 @@ function Result({ result, titlesOf, fields }: Wording & { result: TestResult }) 
         <Facts
           items={[
             ['Outcome', titlesOf && stringAt(result.output, ['outcome'])],
-            ['Incident', status === 'incident' && result.message],
+            ['Incident', status === 'incident' && !failure && result.message],
             ['Path', [...names, ...(all.length > names.length ? ['…'] : [])].join(' → ')],
             undone
               ? ['Undone', undone.join(' → ')]
@@ -75,7 +81,7 @@ function Result({ result, titlesOf, fields }: Wording & { result: TestResult }) 
       </div>
       {status === 'completed' && fields && <FieldValues fields={fields} value={result.output} />}
       {status === 'completed' && !fields && <JsonView label="Output" value={result.output} />}
-      {status === 'failed' && <JsonView label="Error" value={result.error} />}
+      {status === 'failed' && !failure && <JsonView label="Error" value={result.error} />}
     </>
   );
 }
