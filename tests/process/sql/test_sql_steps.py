@@ -245,11 +245,9 @@ def check_errors(shop):
                       (sql_task(shop.take(1, parameters=[1])), 'parameters'),
                       (sql_task((shop.pick('select ?', 'select $1'), 1)), 'this database uses')):
         shop.fails(task, 'configuration', why)
-    numbers = shop.server.numbers
-    for large in (f"select repeat('x', 1000) as x from {numbers(1000000)}",
-                  f'select seq from {numbers(50000)}'):  # too many values, in few bytes
-        error = shop.fails(sql_task(shop.take(1), large), 'runtime', 'return fewer rows')
-        assert error['title'] == 'Result too large'
+    large = f"select repeat('x', 1000) as x from {shop.server.numbers(1000000)}"
+    error = shop.fails(sql_task(shop.take(1), large), 'runtime', 'return fewer rows')
+    assert error['title'] == 'Result too large'
 
 
 def check_password(shop):

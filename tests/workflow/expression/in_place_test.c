@@ -82,6 +82,7 @@ static const char *const stages[] = {
     ". = $start",
     ".copy = path(.l[.r])",
     ".r.end = $x",
+    "(. as $old | . + {n: 9} | . + {m: $old.n})",
 };
 
 static void the_result_is_that_of_copying(void **)
@@ -137,6 +138,16 @@ static void the_work_grows_only_with_the_records(void **)
     }
 }
 
+static void add_does_not_copy_for_a_repeated_key(void **)
+{
+    struct arena arena = {};
+    const struct outcome outcome = evaluate(
+        &arena, "[range(10000) | {\"c\\(. %% 1000)\": .}] | [add.c7, .[7].c7] == [9007, 7]");
+    assert_int_equal(outcome.error, PAWL_OK);
+    assert_true(bytes_equal(outcome.value, BYTES_LITERAL("\xc3")));
+    arena_done(&arena);
+}
+
 static void a_string_keeps_its_older_forms(void **)
 {
     struct arena arena = {};
@@ -154,6 +165,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_result_is_that_of_copying),
         cmocka_unit_test(the_work_grows_only_with_the_records),
+        cmocka_unit_test(add_does_not_copy_for_a_repeated_key),
         cmocka_unit_test(a_string_keeps_its_older_forms),
     };
     return cmocka_run_group_tests(tests, nullptr, nullptr);

@@ -60,6 +60,7 @@ bool array_add(struct work *work, struct datum input, const struct datum *argume
                struct datum *output_out)
 {
     struct datum sum = datum_null();
+    const uint32_t edit = ++work->edit_count;
     (void)arguments;
     if (!opened_container(work, input, &input) || !work_charge_elements(work, input.size))
         return false;
@@ -70,7 +71,7 @@ bool array_add(struct work *work, struct datum input, const struct datum *argume
                 return false;
             continue;
         }
-        if (!operate_add(work, sum, part, &sum))
+        if (!operate_add_within(work, sum, part, edit, &sum))
             return false;
         i++;
     }

@@ -61,7 +61,7 @@ static bool join_objects(struct work *work, struct datum a, struct datum b, uint
     return true;
 }
 
-bool operate_add(struct work *work, struct datum a, struct datum b, struct datum *sum_out)
+static bool operate_add(struct work *work, struct datum a, struct datum b, struct datum *sum_out)
 {
     if (a.kind == DATUM_NULL || b.kind == DATUM_NULL) {
         *sum_out = a.kind == DATUM_NULL ? b : a;
@@ -80,12 +80,18 @@ bool operate_add(struct work *work, struct datum a, struct datum b, struct datum
     return work_fail(work, "%v and %v cannot be added", &a, &b);
 }
 
+bool operate_add_within(struct work *work, struct datum a, struct datum b, uint32_t edit,
+                        struct datum *sum_out)
+{
+    return both(a, b, DATUM_OBJECT) ? join_objects(work, a, b, edit, sum_out)
+                                    : operate_add(work, a, b, sum_out);
+}
+
 bool operate_add_in_place(struct work *work, struct datum state, struct datum b,
                           struct datum *sum_out)
 {
     const uint32_t edit = both(state, b, DATUM_OBJECT) ? datum_fold_edit(work, state, b) : 0;
-    if (!(edit != 0 ? join_objects(work, state, b, edit, sum_out)
-                    : operate_add(work, state, b, sum_out)))
+    if (!operate_add_within(work, state, b, edit, sum_out))
         return false;
 
     sum_out->is_accumulator = datum_is_owned(*sum_out, edit);

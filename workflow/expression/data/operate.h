@@ -8,8 +8,9 @@ bool operate(struct work *work, enum operation operation, struct datum left, str
              struct datum *result_out);
 /* Returns the result of `<`, `<=`, `>` or `>=` for operands in that order. */
 bool order_fits(enum operation operation, int order);
-/* a + b, for `add`. */
-bool operate_add(struct work *work, struct datum a, struct datum b, struct datum *sum_out);
+/* a + b, for `add`. An object that the edit has made is changed in place. */
+bool operate_add_within(struct work *work, struct datum a, struct datum b, uint32_t edit,
+                        struct datum *sum_out);
 /* The same for the state of a `reduce` (syntax/in_place.h). */
 bool operate_add_in_place(struct work *work, struct datum state, struct datum b,
                           struct datum *sum_out);
