@@ -217,7 +217,7 @@ def _namespaces(office):
 
 
 def _replacing(office):
-    """A new credential takes over the claims and the exclusions of its name."""
+    """A new credential takes over the tasks and the exclusions of its name, but no claim."""
     def create(file):
         office.ok('root', 'auth create tim --can work,start --groups legal '
                           f'--out {office.test.path(file)}')
@@ -225,11 +225,12 @@ def _replacing(office):
     create('old')
     claimed, own = office.open('ask', 'claimed'), office.open('ask', 'tims', by='old')
     office.ok('old', f'task claim {claimed}')
-    office.ok('root', 'auth delete tim')
     office.fails('root', f'task complete {claimed} {YES}', 'claimed by "tim"')
+    office.ok('root', 'auth delete tim')
     create('new')
     office.fails('new', f'task claim {own}', 'excludes you')
-    assert office.run('new', 'task ls').out.split()[-3:] == ['tim', 'Refund', '1']
+    listed = office.run('new', 'task ls').out.split()
+    assert listed[-2:] == ['Refund', '1'] and 'tim' not in listed
     assert office.run('new', f'task complete {claimed} {YES}').out == 'the task is now completed\n'
 
 
