@@ -10,6 +10,8 @@
 #include "workflow/rows/code/pages.h"
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/find.h"
+#include "workflow/rows/overflow/backlog.h"
+#include "workflow/rows/overflow/undo_pages.h"
 #include "workflow/rows/state.h"
 #include "workflow/rows/values/patch.h"
 #include "workflow/run/cancels/stopping.h"
@@ -116,10 +118,51 @@ static bool is_captured_before(const struct pending_undo *undos, size_t at)
 static void check_arrivals(struct check *check)
 {
     const struct pending_event *arrivals = check->row.arrivals.elements;
-    assert(check->row.arrivals.count <= ARRIVALS_MAX);
+    assert(check->row.arrivals.count <= ARRIVALS_ADMITTED_MAX);
     for (size_t i = 0; i < check->row.arrivals.count; i++)
         assert(arrivals[i].value != 0 && has_value(check, arrivals[i].value));
     assert(check->row.arrivals.count == 0 || check->row.has_taken);
+
+    const struct backlog *backlog = run_backlog(&check->row);
+    assert(run_signal_count(&check->row) <= SIGNALS_MAX);
+    assert(backlog == NULL || run_status_is_open(check->row.status) ||
+           check->row.status == RUN_FAULTED);
+    for (size_t i = 0; backlog != NULL && i < backlog->queues.count; i++) {
+        const struct backlog_queue *queue =
+            (const struct backlog_queue *)backlog->queues.elements + i;
+        struct row *rows = arena_array(&check->arena, queue->count + 1, sizeof *rows);
+        size_t count;
+        assert(rows != NULL && queue->count > 0);
+
+        const enum pawl_error error =
+            backlog_scan(&check->rows, queue, 0, queue->count + 1, rows, &count);
+        assert(error == PAWL_OK && count == queue->count);
+        assert(bytes_equal(rows[0].key, key_waiting_signal(&check->arena, queue, queue->head)));
+    }
+}
+
+/* Returns the number of the run's compensation rows that timers are about to delete. */
+static size_t discarded_count(struct check *check)
+{
+    const struct view *view = check->rows.view;
+    size_t discarded = 0, count;
+    struct row row;
+    for (struct bytes begin = bytes_of(NULL, 0);; begin = key_end(&check->arena, row.key)) {
+        enum pawl_error error =
+            view->scan(view->self, TABLE_TIMER, begin, bytes_of(NULL, 0), 1, &row, &count);
+        assert(error == PAWL_OK);
+        if (count == 0)
+            return discarded;
+
+        struct timer_row timer;
+        struct id128 run;
+        error = codec_decode(&schema_timer_row, row.value, &check->arena, &timer, NULL);
+        assert(error == PAWL_OK);
+        if (timer.kind == TIMER_DISCARD &&
+            key_timer_parse(row.key, &(uint64_t){0}, &run, &(uint32_t){0}) &&
+            id128_equal(run, check->run))
+            discarded += timer.row.size / sizeof(uint32_t);
+    }
 }
 
 static void check_undos(struct check *check)
@@ -131,7 +174,9 @@ static void check_undos(struct check *check)
         assert(!is_captured_before(undos, i));
         assert(has_row(check, TABLE_COMPENSATION, numbered(check, undos[i].number)));
     }
-    assert(count_rows(check, TABLE_COMPENSATION) == check->row.undos.count);
+
+    const size_t spare_count = count_rows(check, TABLE_COMPENSATION) - check->row.undos.count;
+    assert(spare_count == 0 || spare_count == discarded_count(check));
 }
 
 static void check_step(const struct step_row *step)
@@ -701,6 +746,23 @@ static void check_pages(struct check *check)
         assert(((const struct live_value *)check->row.values.elements)[i].pin_count == 0);
 }
 
+static void check_undo_pages(struct check *check)
+{
+    const struct view *view = check->rows.view;
+    const size_t listed_count = check->row.undo_pages.count;
+    struct row *rows = arena_array(&check->arena, listed_count + 1, sizeof *rows);
+    size_t count;
+    assert(rows != NULL && (listed_count == 0 || check->row.undos.count > 0));
+
+    enum pawl_error error = view->scan(
+        view->self, TABLE_TAKEN, key_undo_page(&check->arena, check->run, 0),
+        key_undo_page(&check->arena, check->run, UINT32_MAX), listed_count + 1, rows, &count);
+    assert(error == PAWL_OK && count == listed_count);
+
+    error = undo_pages_merge(&check->rows, check->run, &check->row, &(struct undo_filter){});
+    assert(error == PAWL_OK);
+}
+
 void wf_check(struct engine *engine, const struct view *view, struct id128 run)
 {
     struct check check = {.run = run};
@@ -719,6 +781,7 @@ void wf_check(struct engine *engine, const struct view *view, struct id128 run)
     assert(error == PAWL_OK);
     if (check.row.code.count > 0)
         check_pages(&check);
+    check_undo_pages(&check);
     bool is_open = run_status_is_open(check.row.status);
     if (is_open)
         check_open(&check);

@@ -51,7 +51,7 @@ static const struct field tasks_fields[] = {
     FIELD(struct msg_tasks, viewer.groups, 6, FIELD_STRING, .is_list = true, .max = GROUPS_MAX,
           .meaning = "set by the node"),
     FIELD(struct msg_tasks, viewer.is_admin, 7, FIELD_BOOL, .meaning = "set by the node"),
-    FIELD(struct msg_tasks, workflow_id, 8, FIELD_STRING, .max = NAME_BYTES_MAX,
+    FIELD(struct msg_tasks, workflow_id, 8, FIELD_STRING, .max = WORKFLOW_ID_BYTES_MAX,
           .meaning = "only the tasks of this workflow"),
     FIELD(struct msg_tasks, viewer.rights, 9, FIELD_MESSAGE, .is_list = true,
           .schema = &schema_right, .meaning = "set by the node"),

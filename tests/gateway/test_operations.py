@@ -437,7 +437,7 @@ def leave_unknown_outcomes(api):
     assert (second['items'], second['compensated'], first['interrupted']) == ([0], True, True)
     assert api.explainRun(run=run)['unknownSteps'] == [second, first]
     assert api.explainRun(run=run)['waits'][0]['repairs'][0]['needs'] == 'key'
-    api.settleRunStep({'effect': 'done', 'key': first['key']}, run=run)
+    api.settleRunStep({'effect': 'done', 'key': first['key'], 'renewDeadline': True}, run=run)
     assert 'unknownOutcomes' not in api.settleWorkflowStep({'effect': 'none'}, workflowId='doubt')
 
     run = api.start('doubt', 'accepted')

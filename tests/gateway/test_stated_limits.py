@@ -30,8 +30,9 @@ STATED = {subject: int(number) * UNITS[unit] for subject, number, unit in re.fin
 # page is generated from the constants that those tests use.
 REACHED_ELSEWHERE = {
     'Pending compensations of a run':
-        ('workflow/run/compensation_limit_test.c',
-         'test_skip_omits_the_step_and_cancel_refunds_all'),
+        ('workflow/limits/undo_pages_test.c', 'the_cost_grows_with_the_compensations'),
+    'Unconsumed signals of a run':
+        ('workflow/limits/backlog_test.c', 'the_cost_grows_with_the_signals'),
     'Unknown outcomes that a run stores; it counts the rest':
         ('workflow/recovery/unknown_list_test.c', 'test_a_child_beyond_a_full_list_is_counted'),
     'Kept events in a namespace, unless its quota sets `events`':
@@ -260,19 +261,19 @@ def run_bytes(shop, size):
     return shop.completes(shop.deploy(nested(10, SET, keeping)))
 
 
-@probe('A workflow ID, step type or node name')
+@probe('A workflow ID')
 def workflow_id(shop, size):
     return is_taken(shop.start(workflowId='é' * (size // 2) + 'x' * (size % 2)))
 
 
-@probe('A workflow ID, step type or node name')
+@probe('A step type or node name')
 def step_type(shop, size):
     answers = {bool(shop.deploy({'call': 'x' * size})), is_taken(shop.poll(types=['x' * size]))}
     assert len(answers) == 1
     return answers.pop()
 
 
-@probe('A workflow ID, step type or node name', marks=())
+@probe('A step type or node name', marks=())
 def node_name(shop, size):
     cluster = shop.test.cluster(3)
     for node, letter in zip(cluster.nodes, 'abc', strict=True):
@@ -403,14 +404,7 @@ def filters(shop, count):
                                                   for at in range(count)]}}})
 
 
-@probe('Unconsumed signals of a run')
-def signals(shop, count):
-    run = shop.started(shop.deploy(REST, {'listen': {'to': {'one': {'with': {'type': 'go'},
-                                    'correlate': {}}}}}))
-    return all(is_taken(shop.post(f'{run}/signals', {'type': 'go'})) for _ in range(count))
-
-
-@probe('Unconsumed signals with start of a run, together', slack=8 * 256)
+@probe('The first 256 unconsumed signals with start, together', slack=8 * 256)
 def starting_signals(shop, size):
     name = shop.deploy(REST, {'listen': {'to': {'one': {'with': {'type': 'go'}, 'correlate': {}}}}})
     body = {'definition': name, 'event': {'type': 'go', 'data': 'x' * (size // 8)}}

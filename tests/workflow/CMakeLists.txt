@@ -91,6 +91,12 @@ pawl_test(workflow_delay_test SOURCES starts/delay_test.c code/function.c suppor
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_overdue_test SOURCES recovery/overdue_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_backlog_test SOURCES limits/backlog_test.c code/function.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
+pawl_heavy(workflow_backlog_test)
+pawl_test(workflow_undo_pages_test SOURCES limits/undo_pages_test.c recovery/steps.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow)
+pawl_heavy(workflow_undo_pages_test)
 pawl_test(workflow_slots_test SOURCES slots/slots_test.c slots/jobs.c code/function.c
   support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_revoked_test SOURCES slots/revoked_test.c slots/jobs.c code/function.c
@@ -357,7 +363,7 @@ pawl_mutants(repair workflow_repair_test inherited-undo-replaced move-keeps-keys
   step-not-retried error-not-stopped scope-not-drained outcome-unnamed
   loss-noted harmless-calls
   compensation-cut accepted-step-resent)
-foreach(seed 80 176 316 372 379 631 771 1226 8696 10892 13635 2126633324
+foreach(seed 80 176 316 372 379 526 631 771 1226 8696 10892 13635 2126633324
              4000027998 1866224326 3200001232 3200013048 3200033066) # these found defects
   add_test(NAME workflow_repair_seed_${seed} COMMAND workflow_repair_test --seed ${seed})
 endforeach()

@@ -22,8 +22,16 @@ struct choices {
     char cause[17];   /* of the incident, as the list of incidents has it */
 };
 
-static bool continues_run(const struct repair *repair)
+static bool needs_output(const struct repair *repair)
 {
+    return repair->needs != NULL && strcmp(repair->needs, "output") == 0;
+}
+
+static bool continues_run(const struct repair_plan *plan, const struct repair *repair)
+{
+    if (strcmp(repair->operation, "settle") == 0)
+        return plan->token->undoing.is_on || needs_output(repair) ||
+               (repair->uses_late_report && repair->effect == EFFECT_DONE);
     return strcmp(repair->operation, "retry") == 0 || strcmp(repair->operation, "skip") == 0 ||
            strcmp(repair->operation, "move") == 0;
 }
@@ -52,15 +60,23 @@ static void repair_pack(struct buffer *out, const struct repair *repair, bool re
     counted_close(whole);
 }
 
-void repairs_pack(struct buffer *out, const char *name, const struct repair *repairs,
+void repairs_pack(const struct repair_plan *plan, const char *name, const struct repair *repairs,
                   uint32_t count, enum continuing continuing)
 {
+    struct buffer *out = plan->adviser->query->scratch;
     pack_text(out, name);
     const struct counted list = counted_array(out);
     for (uint32_t i = 0; i < count; i++) {
-        const bool needs_renewal = continuing != CONTINUING_PLAIN && continues_run(&repairs[i]);
+        struct repair repair = repairs[i];
+
+        /* Without the result, the answer to a question only records the fact. */
+        if (continuing == CONTINUING_OMITTED && needs_output(&repair) &&
+            strcmp(repair.when, "happened") == 0)
+            repair.needs = NULL;
+
+        const bool needs_renewal = continuing != CONTINUING_PLAIN && continues_run(plan, &repair);
         if (!needs_renewal || continuing == CONTINUING_RENEWS)
-            repair_pack(out, &repairs[i], needs_renewal);
+            repair_pack(out, &repair, needs_renewal);
     }
     counted_close(list);
 }
@@ -373,11 +389,11 @@ enum pawl_error choices_find(const struct repair_plan *plan)
         return PAWL_OK;
 
     const size_t begin = query->scratch->size;
-    repairs_pack(query->scratch, "choices", choices.list, choices.count, CONTINUING_PLAIN);
+    repairs_pack(plan, "choices", choices.list, choices.count, CONTINUING_PLAIN);
     TRY(query_answer_take(query, begin, &wait->choices));
     if (wait->overdue_us == 0)
         return PAWL_OK;
 
-    repairs_pack(query->scratch, "choices", choices.list, choices.count, CONTINUING_RENEWS);
+    repairs_pack(plan, "choices", choices.list, choices.count, CONTINUING_RENEWS);
     return query_answer_take(query, begin, &wait->overdue_choices);
 }

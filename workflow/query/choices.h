@@ -32,11 +32,11 @@ struct repair_plan {
     bool lacks_result; /* the token waits at a compensation that needs the result of its step */
 };
 
-/* What becomes of a retry, a skip or a move in a list. An overdue run needs one of the last two. */
+/* What becomes of a repair that continues the run. An overdue run needs one of the last two. */
 enum continuing { CONTINUING_PLAIN, CONTINUING_RENEWS, CONTINUING_OMITTED };
 
-/* Packs the pair of `name` and the list. */
-void repairs_pack(struct buffer *out, const char *name, const struct repair *repairs,
+/* Packs the pair of `name` and the list into the query's scratch buffer. */
+void repairs_pack(const struct repair_plan *plan, const char *name, const struct repair *repairs,
                   uint32_t count, enum continuing continuing);
 /* Sets `wait->choices`, unless only the wait's sentence can explain what to do. */
 MUST_USE enum pawl_error choices_find(const struct repair_plan *plan);

@@ -32,7 +32,10 @@ static enum pawl_error newest_run(struct query *query, const struct msg_target *
         namespace_name = BYTES_LITERAL("default");
     if (target->workflow_id.size == 0)
         return diag_fail(query->diag, PAWL_E_INVALID, "missing run id or workflow id");
-    if (target->workflow_id.size > NAME_BYTES_MAX || namespace_name.size > NAME_BYTES_MAX)
+    if (target->workflow_id.size > WORKFLOW_ID_BYTES_MAX)
+        return diag_fail(query->diag, PAWL_E_INVALID, "a workflow ID can have at most %d bytes",
+                         WORKFLOW_ID_BYTES_MAX);
+    if (namespace_name.size > NAME_BYTES_MAX)
         return diag_fail(query->diag, PAWL_E_INVALID, "a name can have at most %d bytes",
                          NAME_BYTES_MAX);
     if (id128_is_none(target->started_run))

@@ -505,6 +505,18 @@ static enum pawl_error fallback_plan(struct repair_plan *plan)
     if (obstacle.check != DOUBT_CAUGHT_UNKNOWN || !is_reachable)
         return PAWL_OK;
 
+    /* The step may be running again, in a child that an operator has continued. */
+    struct query *query = adviser->query;
+    const struct msg_control settle = {.run = obstacle.is_own ? adviser->run->id
+                                                              : wf_key_run(obstacle.key),
+                                       .act = CONTROL_SETTLE,
+                                       .effect = EFFECT_NONE,
+                                       .key = obstacle.key};
+    struct control_probe probe;
+    TRY(wf_control_probe(query->engine, rows, query->level, query->scratch, &settle, &probe));
+    if (probe.is_rejected)
+        return PAWL_OK;
+
     plan->keys[plan->key_count++] = obstacle.key;
     question_add(plan, (struct repair){.key = obstacle.key}, false);
     return PAWL_OK;
@@ -604,7 +616,7 @@ static enum pawl_error plan_pack(const struct repair_plan *plan, enum continuing
     pack_array(out, plan->key_count);
     for (uint32_t i = 0; i < plan->key_count; i++)
         pack_string(out, plan->keys[i]);
-    repairs_pack(out, "repairs", plan->repairs, plan->repair_count, continuing);
+    repairs_pack(plan, "repairs", plan->repairs, plan->repair_count, continuing);
     return query_answer_take(plan->adviser->query, begin, pairs_out);
 }
 

@@ -10,6 +10,7 @@
 #include "workflow/query/scan/loops.h"
 #include "workflow/query/scan/unknown.h"
 #include "workflow/rows/derived/branch_state.h"
+#include "workflow/rows/overflow/backlog.h"
 #include "workflow/rows/topic.h"
 #include "workflow/run/decision/operations.h"
 #include "workflow/run/eval/cache.h"
@@ -341,13 +342,16 @@ static uint32_t past_shown(uint64_t count)
     return count > SHOWN_MAX ? (uint32_t)(count - SHOWN_MAX) : 0;
 }
 
-static void omitted_pack(struct buffer *out, const struct omitted omitted[3], uint32_t kinds)
+enum { OMITTED_KINDS = 4 };
+
+static void omitted_pack(struct buffer *out, const struct omitted omitted[OMITTED_KINDS],
+                         uint32_t kinds)
 {
     if (kinds == 0)
         return;
     pack_text(out, "omitted");
     pack_map(out, kinds);
-    for (size_t i = 0; i < 3; i++) {
+    for (size_t i = 0; i < OMITTED_KINDS; i++) {
         if (omitted[i].count == 0)
             continue;
         pack_pair_unsigned(out, omitted[i].kind, omitted[i].count);
@@ -364,11 +368,16 @@ static enum pawl_error variables_pack(struct query *query, const struct query_ru
     return PAWL_OK;
 }
 
+static uint32_t pending_events_shown(const struct query_run *run)
+{
+    return run->row.arrivals.count < SHOWN_MAX ? (uint32_t)run->row.arrivals.count : SHOWN_MAX;
+}
+
 /* The events that were delivered to the run and that no task has consumed. */
 static enum pawl_error pending_events_pack(struct query *query, const struct query_run *run)
 {
     const struct pending_event *arrivals = run->row.arrivals.elements;
-    const size_t count = run->row.arrivals.count < SHOWN_MAX ? run->row.arrivals.count : SHOWN_MAX;
+    const size_t count = pending_events_shown(run);
     struct buffer *out = query->scratch;
     if (count == 0)
         return PAWL_OK;
@@ -432,11 +441,13 @@ static enum pawl_error show_pack(struct query *query, const struct query_run *ru
     TRY(query_value(query, run->id, &run->row.values, run->row.result, &result));
     TRY(query_loops(query, run, definition, &loops));
     TRY(request_view_make(query, run, AUDIENCE_OPERATOR, NULL, &request));
-    const struct omitted omitted[3] = {{"steps", past_shown(run->row.step_last)},
-                                       {"compensations", past_shown(run->row.undos.count)},
-                                       {"incidents", past_shown(run->row.incident_last)}};
+    const struct omitted omitted[OMITTED_KINDS] = {
+        {"steps", past_shown(run->row.step_last)},
+        {"compensations", past_shown(run->row.undos.count)},
+        {"incidents", past_shown(run->row.incident_last)},
+        {"pendingEvents", run_signal_count(&run->row) - pending_events_shown(run)}};
     uint32_t kinds = 0;
-    for (size_t i = 0; i < 3; i++)
+    for (size_t i = 0; i < OMITTED_KINDS; i++)
         kinds += omitted[i].count > 0;
     pack_map(out, 15u + query_unknown_pair_count(&run->row) + (run->row.priority != 0) +
                       (kinds > 0) + (run->row.tokens.count > 1) + query_has_attributes(run) +

@@ -266,7 +266,7 @@ static enum pawl_error step_tell(struct search *search, const struct token_row *
     wait->fence_ordinal = step->fence.ordinal;
     wait->since_us = step->ready_us;
     search->clues[search->count - 1].fence = step->fence;
-    if (token_row_is_draining(token))
+    if (run_row_drains(&search->run->row, token))
         wait->due_us =
             token->timer != 0
                 ? token->due_us
@@ -540,7 +540,7 @@ static void drain_tell(struct search *search)
     uint32_t count = 0;
     for (size_t i = 0; i < row->tokens.count; i++) {
         const uint32_t scope = branch_led_scope(&tokens[i]);
-        count += token_row_is_draining(&tokens[i]);
+        count += run_row_drains(row, &tokens[i]);
         if (scope != 0)
             sequel = branch_sequel(&tokens[i]) == SEQUEL_ERROR ? "an error ends their branches"
                      : scope == 1                              ? "it ends"

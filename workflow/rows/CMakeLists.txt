@@ -1,3 +1,3 @@
 pawl_room(rows
-  FOLDERS . code values derived
+  FOLDERS listings . overflow code values derived
   ROOMS proto)

@@ -4,6 +4,7 @@
 
 #include "proto/codec/codec_delta.h"
 #include "proto/codec/codec_loops.h"
+#include "workflow/rows/listings/listings.h"
 
 /* A fence among the fields around it, with four keys: most rows of a step have two. */
 #define FENCE(structure, member, key)                                                              \
@@ -462,6 +463,9 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, is_stop_awaited, 115, FIELD_BOOL),
     FIELD(struct run_row, is_cancel_kept, 116, FIELD_BOOL),
     FIELD(struct run_row, begun_index, 117, FIELD_U64),
+    FIELD(struct run_row, undo_pages, 121, FIELD_MESSAGE, .is_list = true,
+          .schema = &schema_undo_page),
+    FIELD(struct run_row, backlog, 122, FIELD_MESSAGE, .is_list = true, .schema = &schema_backlog),
     FIELD(struct run_row, member_bytes, 123, FIELD_U64),
     FIELD(struct run_row, warned, 124, FIELD_BINARY),
 };

@@ -135,7 +135,7 @@ enum progress { NOT_ASKED, ASKED, ANSWERED };
 
 struct incident {
     struct crowd *crowd;
-    char workflow_id[NAME_BYTES_MAX + 1];
+    char workflow_id[WORKFLOW_ID_BYTES_MAX + 1];
     char run[37];
     uint32_t number;
     enum progress progress;

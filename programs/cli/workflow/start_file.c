@@ -19,7 +19,7 @@
 
 enum {
     FILE_BYTES_MAX = 1 << 30,
-    PREFIX_BYTES_MAX = 90,
+    PREFIX_BYTES_MAX = WORKFLOW_ID_BYTES_MAX - 38, /* a suffix follows it */
     HASH_BYTES = 12,
     ROUND_STARTS_MAX = 256,
     ROUND_BYTES_MAX = 4 << 20,
@@ -38,7 +38,7 @@ struct line {
 struct pending {
     const struct line *line;
     sem_t *answered;
-    char id[129];
+    char id[WORKFLOW_ID_BYTES_MAX + 1];
     enum pawl_error error;
     bool has_faulted, exceeds_rate;
     char run[37];

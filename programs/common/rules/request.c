@@ -6,6 +6,7 @@
 #include "programs/common/rules/evaluate.h"
 #include "programs/common/rules/numbers.h"
 #include "proto/base/limits.h"
+#include "proto/names/workflow_id.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 
@@ -68,13 +69,15 @@ enum part {
 enum { PART_COUNT = PART_TRACE + 1 };
 
 /* Appends a member as a C string: a name as it is, otherwise as JSON. */
-static enum pawl_error part_append(struct bytes value, const char *key, bool is_name,
+static enum pawl_error part_append(struct bytes value, const char *key, enum part part,
                                    struct buffer *out, struct pawl_diag *diag)
 {
     struct bytes text = {0};
-    if (is_name && (!value_string(value, &text) || !utf8_is_name(text)))
+    const bool is_name = part <= PART_WORKFLOW, is_id = part == PART_WORKFLOW;
+    if (is_name && (!value_string(value, &text) ||
+                    !(is_id ? workflow_id_is_valid(text, RELEASE_LEVEL) : utf8_is_name(text))))
         return diag_fail(diag, PAWL_E_INVALID, "%s must be a number or a string of 1 to %d bytes",
-                         key, NAME_BYTES_MAX);
+                         key, is_id ? WORKFLOW_ID_BYTES_MAX : NAME_BYTES_MAX);
     if (is_name)
         buffer_append(out, text.data, text.size);
     else
@@ -122,7 +125,7 @@ static enum pawl_error arguments_take(struct request *request, struct bytes argu
     for (size_t i = 0; i < PART_TRACE; i++) {
         const struct bytes value = member_of(arguments, keys[i]);
         if (value.size > 0 && !(is_start && i == PART_INPUT))
-            TRY(part_append(value, keys[i], i <= PART_WORKFLOW, storage, diag));
+            TRY(part_append(value, keys[i], (enum part)i, storage, diag));
         bounds[i + 1] = storage->size;
     }
     buffer_append(storage, traceparent.data, traceparent.size);

@@ -169,7 +169,7 @@ components:
           description: With `migrate`, accept that a run has passed the place of a new approval.
         renewDeadline:
           type: boolean
-          description: With `retry` or `skip`, also continue runs whose timeout has expired.
+          description: With `retry`, `skip` or `settle`, also continue runs past their timeout.
       example: {operation: retry, query: status = faulted and @finishedAt > 2h ago, rate: 10/s}
     Batch:
       type: object

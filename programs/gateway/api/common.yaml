@@ -62,7 +62,7 @@ components:
       in: path
       required: true
       description: The workflow ID. The operation applies to the newest run with this ID.
-      schema: {type: string, minLength: 1, maxLength: 128}
+      schema: {type: string, minLength: 1, maxLength: 255}
       example: order-17
     Run:
       name: run

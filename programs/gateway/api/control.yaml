@@ -274,6 +274,7 @@ components:
         notes:
           type: boolean
           description: With `none`, settle a finished run's reads, harmless steps and dropped work.
+        renewDeadline: *renewDeadline
       example: {effect: done, reason: the bank has the charge}
     GiveUpRequest:
       type: object
@@ -340,7 +341,7 @@ components:
         workflowId:
           type: string
           minLength: 1
-          maxLength: 128
+          maxLength: 255
           description: 'The workflow ID of the new run (default: the same ID).'
         version: {type: string, minLength: 1, description: 'Default: the same version.'}
         taskMap: {$ref: '#/components/schemas/TaskMap'}

@@ -16,7 +16,7 @@ paths:
           name: workflowId
           in: query
           description: Only the tasks of this workflow's latest run.
-          schema: {type: string, minLength: 1, maxLength: 128}
+          schema: {type: string, minLength: 1, maxLength: 255}
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/After'
         - name: q

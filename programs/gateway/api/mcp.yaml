@@ -165,7 +165,7 @@ paths:
           workflowId:
             type: string
             minLength: 1
-            maxLength: 128
+            maxLength: 255
             description: >-
               A unique ID (default: generated). Repeating a call with the same ID and input waits
               for the same run instead of starting another.

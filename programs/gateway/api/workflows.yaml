@@ -306,7 +306,7 @@ components:
       properties:
         definition: {type: string, minLength: 1, description: The name of the definition.}
         version: {type: string, minLength: 1, description: 'Default: the latest release.'}
-        workflowId: {type: string, minLength: 1, maxLength: 128, description: 'Default: generated.'}
+        workflowId: {type: string, minLength: 1, maxLength: 255, description: 'Default: generated.'}
         input: {description: 'Any JSON value (default: null).'}
         attributes: {$ref: '#/components/schemas/Attributes'}
         priority:
@@ -625,6 +625,7 @@ components:
         steps: {type: integer}
         compensations: {type: integer}
         incidents: {type: integer}
+        pendingEvents: {type: integer}
     Explanation:
       type: object
       required: [namespace, workflowId, run, status, waits]
@@ -734,7 +735,7 @@ components:
           format: date-time
           description: >-
             When the deadline of the workflow, or of its failed child, passed. `repairs` then omits
-            each retry, skip and move, and `choices` has them with `renewDeadline`.
+            those that continue the run, and `choices` has them with `renewDeadline`.
     Doubt:
       type: object
       description: The facts of a `doubtful-value` incident.

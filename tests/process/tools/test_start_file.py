@@ -77,7 +77,7 @@ def test_failures_name_their_line(test: Any) -> None:
     for text, options, message in (('{}\n\n{"n":}\n', [], 'standard input:3:'),
                                    ('{}\n\0{}\n', [], 'standard input:2:'),
                                    ('{}', ['--wait'], '--wait cannot be used'),
-                                   ('{}', ['--id', 'x' * 91], 'shorter --id'),
+                                   ('{}', ['--id', 'x' * 218], 'shorter --id'),
                                    ('7', [], 'standard input:1: the input does not fit'),
                                    ('{}', ['--version', '9.0.0'], 'standard input:1:')):
         outcome = test.pawl(*START, '-', *options, stdin=text)

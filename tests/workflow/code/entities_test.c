@@ -1,4 +1,5 @@
 /* Signals, replies, exposed state and continuations. */
+#include "proto/messages/peer_messages.h"
 #include "tests/workflow/code/function.h"
 
 #define ACCEPTS_ADD ", 'signals': ['add']"
@@ -286,6 +287,7 @@ static void a_full_mailbox_says_what_the_function_is_doing(void **state)
                                                .is_for_run = true,
                                                .event = json("{'type': 'add'}")}};
     turn("w", START WORK(1, ""), "");
+    driven.level = OLDEST_LEVEL; /* without a backlog, few signals fill the run */
     for (int i = 0; i < ARRIVALS_MAX; i++)
         assert_int_equal(driver_decide(signal), PAWL_OK);
     assert_int_equal(driver_decide(signal), PAWL_E_QUOTA);

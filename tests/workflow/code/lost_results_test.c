@@ -170,6 +170,26 @@ static void a_job_fails_for_an_output_beyond_the_quota(void **state)
                 "['faulted',true]");
 }
 
+static void a_job_fails_for_its_attributes_and_another_function_stops(void **)
+{
+    const char *events =
+        text(RESULT(1) COMMAND("'attributes', 'values': {'title': '%05000d'}") WORK(2, ""), 0);
+    job_start();
+    assert_true(may_fail("job") && !may_fail("w"));
+    turn("job", START WORK(1, UNDOABLE), "");
+    carry("job", 1, events);
+    assert_string_equal(running("job"), "undo");
+    driver_complete();
+    assert_json(driver_show("job", "[.status, (.fault.detail | test(\"attributes\"))]"),
+                "['faulted',true]");
+
+    const char *first = text(START "%s", events + sizeof RESULT(1) - 1);
+    const struct msg_report taken = {.outcome = REPORT_COMPLETED,
+                                     .turn = next_turn("w", first, "")};
+    (void)report(assigned("w", 0), taken);
+    assert_incident("w", "attributes");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -182,6 +202,7 @@ int main(void)
         FUNCTION_TEST(nothing_changes_until_the_upgrade_is_final),
         FUNCTION_TEST(a_job_fails_for_its_output_and_keeps_what_it_has_committed),
         FUNCTION_TEST(a_job_fails_for_an_output_beyond_the_quota),
+        FUNCTION_TEST(a_job_fails_for_its_attributes_and_another_function_stops),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

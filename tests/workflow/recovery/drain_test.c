@@ -273,6 +273,29 @@ static void test_an_operator_decides_about_a_function_that_is_half_done(void **s
     DISPATCHED("a -pay");
 }
 
+static void test_a_cancel_lets_a_running_compensation_finish(void **state)
+{
+    steps_start(SAFE DO(GUARD(SAGA("a") SAGA("b") RAISE, "do: [ " COMPENSATE " ]") WORK("c")));
+    step_complete("/a/");
+    step_complete("/b/");
+    DISPATCHED("a b -b");
+    ACCEPTED(CONTROL_CANCEL);
+    DISPATCHED("");
+    SAYS("it compensates and is cancelled");
+
+    /* After its attempt has failed, or after ten minutes, the cancel sends it again. */
+    if (steps_position(state) == 1)
+        step_fail("/b/0/undo", 503);
+    if (steps_position(state) == 2)
+        driver_advance_ms(600000);
+    DISPATCHED(steps_position(state) > 0 ? "-b" : "");
+
+    step_complete("/b/0/undo");
+    DISPATCHED("-a");
+    step_complete("/a/0/undo");
+    STATUS("cancelled");
+}
+
 static void test_a_cancelled_run_takes_no_signal_with_start(void **state)
 {
     (void)state;
@@ -349,6 +372,7 @@ int main(void)
         CASE(test_a_timeout_names_the_compensations_that_it_interrupts),
         CASE(test_a_timeout_waits_for_a_compensation_under_the_setting),
         CASE(test_an_operator_decides_about_a_function_that_is_half_done),
+        AT_EACH_POSITION(test_a_cancel_lets_a_running_compensation_finish),
         CASE(test_a_cancelled_run_takes_no_signal_with_start),
         CASE(test_a_race_that_was_won_does_not_time_out),
         CASE(test_terminate_names_what_the_cancel_would_have_compensated),

@@ -7,6 +7,7 @@
 
 #define DEADLINE "timeout: { after: PT1H }\n"
 #define TWO      DO(WORK("a") WORK("b"))
+#define ONCE     TASK("a", "call: work, metadata: { pawl: { atMostOnce: true } }")
 #define OVERDUE(...)                                                                               \
     assert_true(CONTROL(__VA_ARGS__) == PAWL_E_CONFLICT &&                                         \
                 reason_is(driven.decision.reason, REASON_DEADLINE_PASSED))
@@ -117,6 +118,27 @@ static void the_retry_of_a_parent_renews_the_deadline_of_its_child(void **)
     DISPATCHED("a");
 }
 
+static void a_settlement_needs_a_renewal_only_to_continue(void **state)
+{
+    const char *settlements = ".waits[0] | [.repairs, .choices | map(select(.request.effect == "
+                              "\"done\") | [.needs, .request.renewDeadline])]";
+    const bool has_failed = steps_position(state) == 1;
+    steps_start(has_failed ? PLAIN DEADLINE DO(ONCE WORK("b")) : SAFE DEADLINE DO(ONCE WORK("b")));
+    step_lose("/a/");
+    DISPATCHED("a");
+    driver_advance_ms(2 * HOUR_MS);
+    WHY(settlements, "[[[null,null]],[[\"output\",true]]]");
+
+    OVERDUE(CONTROL_SETTLE, .effect = EFFECT_DONE, .output = value_empty_map);
+    ACCEPTED(CONTROL_SETTLE, .effect = EFFECT_DONE);
+    DISPATCHED("");
+
+    ACCEPTED(CONTROL_SETTLE, .effect = EFFECT_DONE, .output = value_empty_map,
+             .continues_overdue = true);
+    DISPATCHED("b");
+    assert_string_equal(driver_history("w", "any(.events[]; .value.renewDeadline?)"), "true");
+}
+
 static void a_fork_replays_a_renewal(void **)
 {
     stop_at_a(SAFE DEADLINE TWO);
@@ -149,6 +171,8 @@ int main()
         CASE(an_incident_that_stops_the_timeout_keeps_the_deadline),
         CASE(a_cancel_and_its_compensations_need_none),
         CASE(the_retry_of_a_parent_renews_the_deadline_of_its_child),
+        AT(a_settlement_needs_a_renewal_only_to_continue, 0),
+        AT(a_settlement_needs_a_renewal_only_to_continue, 1),
         CASE(a_fork_replays_a_renewal),
         CASE(an_older_cluster_version_needs_none),
     };

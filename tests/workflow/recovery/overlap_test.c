@@ -46,13 +46,14 @@ static void test_terminating_a_quarantined_run_names_its_compensation(void **sta
     INTERRUPTED("[\"a\"]");
 }
 
-/* The cancel revokes the compensation of `a`, and then drains `b`. */
+/* The cancel waits for `b`, and takes the failed compensation of `a` over. */
 static void cancel_during_a_compensation(void)
 {
     steps_start(SAFE DO(FORK(GUARD(SAGA("a") RAISE, "do: [ " COMPENSATE " ]") SAGA("b"))));
     step_complete("/a/");
     DISPATCHED("a b -a");
     ACCEPTED(CONTROL_CANCEL);
+    step_fail("/a/0/undo", 503);
 }
 
 static void test_a_quarantine_hides_no_compensation_that_a_cancel_has_postponed(void **state)

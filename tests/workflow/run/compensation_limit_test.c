@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "proto/base/limits.h"
+#include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/old_rows.h"
 #include "tests/workflow/support/world.h"
 #include "workflow/rows/find.h"
@@ -94,6 +95,7 @@ static struct run_row header(void)
 static void world_open(void)
 {
     world_init(&world);
+    world.level = OLDEST_LEVEL; /* which has a lower limit; see ../limits/ for the current one */
     world.misses_rows = world.is_checked_inside = false;
     reported_count = charge_count = refund_count = 0;
     const struct bytes types[] = {world_type(&world.lasting, "test", "charge"),

@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "proto/base/limits.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/value/value.h"
 #include "tests/workflow/support/world.h"
 #include "workflow/rows/topic.h"
@@ -227,6 +228,7 @@ static void test_run_holds_no_more_signals_than_it_may(void **state)
     say(&text, HEAD "[ { rest: { wait: PT1H } } ]", "deaf");
     assert_int_equal(deploy(world, &text)->rejection, PAWL_OK);
     assert_int_equal(start(world, "deaf")->rejection, PAWL_OK);
+    world->level = OLDEST_LEVEL; /* without a backlog, few signals fill the run */
     for (int i = 0; i < ARRIVALS_MAX; i++)
         assert_int_equal(publish(world, 1, 1, 0, "deaf")->rejection, PAWL_OK);
     assert_refused(publish(world, 1, 1, 0, "deaf"), PAWL_E_CONFLICT, "never listens for");

@@ -73,7 +73,7 @@ static void strings_are_accepted_exactly_within_their_sizes(void **state)
         {"'listen', 'id': 1, 'type': '@'", 256},
         {"'listen', 'id': 1, 'type': 't', 'correlate': {'a': 1, '@': 1}", 128},
         {"'signal', 'id': 1, 'workflowId': 'w', 'type': '@'", 256},
-        {"'signal', 'id': 1, 'workflowId': '@', 'type': 't'", 128},
+        {"'signal', 'id': 1, 'workflowId': '@', 'type': 't'", 255},
     };
     (void)state;
 

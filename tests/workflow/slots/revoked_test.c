@@ -92,6 +92,31 @@ static void test_a_finished_run_keeps_its_slot(void **)
     assert_string_equal(begun(), "a4");
 }
 
+static void test_every_start_waits_for_the_revoked_steps_of_its_id(void **)
+{
+    driver_deploy(STANDARD_HEAD("job", "1.0.0") "do: [ { a: { call: work } }, { b: { listen: "
+                                                "{ to: { any: [] } } } } ]\n");
+    const struct command signal = {.kind = CMD_PUBLISH,
+                                   .publish = {.namespace_name = space,
+                                               .workflow_id = BYTES_LITERAL("a1"),
+                                               .definition = BYTES_LITERAL("job"),
+                                               .is_for_run = true,
+                                               .event = json("{'type': 'add'}")}};
+    start("a1");
+    for (int way = 0; way < 3; way++) {
+        assert_string_equal(begun(), "a1");
+        if (way < 2)
+            control("a1", CONTROL_CANCEL);
+        assert_int_equal(way == 0 ? driver_decide(signal)
+                                  : try_start("a1", "{}", way == 1 ? 0 : ON_CONFLICT_TERMINATE),
+                         PAWL_OK);
+        assert_string_equal(begun(), "");
+        assert_why("a1", "when a worker has stopped a revoked step");
+        let_go(newest_step("a1"));
+    }
+    assert_string_equal(begun(), "a1");
+}
+
 static void test_every_revoked_step_of_a_run_counts(void **)
 {
     driver_deploy(
@@ -168,10 +193,6 @@ static void test_a_queued_start_waits_for_a_revoked_step(void **)
     control("w", CONTROL_CANCEL);
     assert_string_equal(begun(), "");
     let_go(driven.handouts[1]);
-    assert_string_equal(begun(), "w");
-
-    /* Other policies do not wait. */
-    assert_int_equal(try_start("w", "{}", ON_CONFLICT_TERMINATE), PAWL_OK);
     assert_string_equal(begun(), "w");
 }
 
@@ -269,6 +290,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         REVOKED_TEST(test_a_finished_run_keeps_its_slot),
+        REVOKED_TEST(test_every_start_waits_for_the_revoked_steps_of_its_id),
         REVOKED_TEST(test_every_revoked_step_of_a_run_counts),
         REVOKED_TEST(test_a_descendant_keeps_the_slot_of_its_ancestor),
         REVOKED_TEST(test_a_gate_counts_a_revoked_step),

@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "proto/messages/peer_messages.h"
 #include "tests/workflow/support/driver.h"
 
 #define LISTEN(type)                                                                               \
@@ -34,6 +35,7 @@ static void start_full(const char *source)
 {
     driver_deploy(source);
     driver_start("plan", "w", "{}");
+    driven.level = OLDEST_LEVEL; /* without a backlog, few signals fill the run */
     driven.is_checked_inside = driven.misses_rows = false;
     for (int i = 0; i < ARRIVALS_MAX; i++)
         assert_int_equal(send_as(plain, "usage"), PAWL_OK);

@@ -318,10 +318,10 @@ static enum pawl_error uncommitted_find(struct compile *compile)
             TRY(compile_warn(
                 compile, task->name,
                 FINDING(compile, ACCUMULATING_COMPENSATIONS, named_text("task", task->name),
-                        named_number("limit", UNDOS_PENDING_MAX)),
+                        named_number("limit", COMPENSATIONS_MAX)),
                 "'%.*s' stores a compensation in each iteration%s, and the run pauses "
                 "at %d; end the iteration with 'call: pawl.commit'",
-                TEXT_OF(task->name), is_child ? " whose child leaves one" : "", UNDOS_PENDING_MAX));
+                TEXT_OF(task->name), is_child ? " whose child leaves one" : "", COMPENSATIONS_MAX));
             break;
         }
         /* The loops inside a stage are still to be checked. */

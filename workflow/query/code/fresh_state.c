@@ -16,6 +16,7 @@
 #include "proto/value/counted.h"
 #include "workflow/rows/code/code_row.h"
 #include "workflow/rows/derived/branch_state.h"
+#include "workflow/rows/overflow/backlog.h"
 
 enum pawl_error query_state_pack(struct query *query, const struct query_run *run)
 {
@@ -59,6 +60,19 @@ static enum pawl_error input_find(struct query *query, const struct query_run *r
             continue;
         TRY(query_value(query, run->id, &run->row.values, arrivals[i].value, &event));
         *is_found_out = code_awaits_signal(code, event);
+    }
+
+    const struct backlog *backlog = run_backlog(&run->row);
+    for (size_t i = 0; backlog != NULL && i < backlog->queues.count && !*is_found_out; i++) {
+        const struct backlog_queue *queue =
+            (const struct backlog_queue *)backlog->queues.elements + i;
+        struct waiting_signal oldest;
+        if (!code_awaits_type(code, queue->type))
+            continue;
+        TRY(changes_get_row(&query->rows, TABLE_TAKEN,
+                            key_waiting_signal(query->arena, queue, queue->head),
+                            &schema_waiting_signal, &oldest));
+        *is_found_out = oldest.at_us <= until_us;
     }
     return PAWL_OK;
 }

@@ -239,7 +239,7 @@ static enum pawl_error entry_resolve(struct chase *chase, struct bytes entry, st
 
     if (asked->lists_keys)
         *run_out = wf_key_run(entry);
-    else if (entry.size <= NAME_BYTES_MAX)
+    else if (entry.size <= WORKFLOW_ID_BYTES_MAX)
         error = find_workflow(&rows, asked->namespace_name, entry, run_out);
     else
         return PAWL_E_NOT_FOUND;

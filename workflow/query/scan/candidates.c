@@ -433,7 +433,7 @@ static enum pawl_error id_source(struct search *search, const struct filter *fil
     struct source *newest, *earlier, *early;
     if (filter->order != IS_EQUAL || filter->is_beginning)
         return scan_new(search, source_out);
-    if (id.size == 0 || id.size > NAME_BYTES_MAX)
+    if (id.size == 0 || id.size > WORKFLOW_ID_BYTES_MAX)
         return source_new(search, SOURCE_NOTHING, source_out);
     TRY(picked_new(search, search->namespace_name.size > 0 ? 2 : 2 * SPACES_MAX, &newest));
     const enum pawl_error error = all_holders_pick(search, id, newest);

@@ -144,6 +144,17 @@ struct signal_search {
     struct journal_event *signals;
 };
 
+static enum pawl_error signals_reject(struct search *search)
+{
+    return query_fail(search->query, PAWL_E_LIMIT,
+                      REASON_WITH(search->query->arena, FORK_TOO_MANY_SIGNALS,
+                                  named_text("task", search->past.task)),
+                      "the run received too many signals after '%.*s' to pass them on; the "
+                      "limit is %d signals and %zu MiB; no workflow was started; choose a later "
+                      "step, or start a new workflow",
+                      TEXT_OF(search->past.task), ARRIVALS_MAX, PAST_BYTES_MAX >> 20);
+}
+
 /* Newest events first, so a signal is seen to be taken before it is seen to be received. */
 static enum pawl_error signal_look(struct search *search, struct signal_search *found,
                                    struct journal_event event)
@@ -166,14 +177,7 @@ static enum pawl_error signal_look(struct search *search, struct signal_search *
     event.value_number = 0;
     search->bytes += event.value.size;
     if (signals->count == ARRIVALS_MAX || search->bytes > PAST_BYTES_MAX)
-        return query_fail(
-            search->query, PAWL_E_LIMIT,
-            REASON_WITH(search->query->arena, FORK_TOO_MANY_SIGNALS,
-                        named_text("task", search->past.task)),
-            "the run received too many signals after '%.*s' to pass them on; the "
-            "limit is %d signals and %zu MiB; no workflow was started; choose a later "
-            "step, or start a new workflow",
-            TEXT_OF(search->past.task), ARRIVALS_MAX, PAST_BYTES_MAX >> 20);
+        return signals_reject(search);
     if (!ARENA_RESERVE(arena, &found->signals, &found->signal_capacity, signals->count + 1))
         return PAWL_E_NO_MEMORY;
     found->signals[signals->count++] = event;
@@ -185,6 +189,9 @@ static enum pawl_error signal_look(struct search *search, struct signal_search *
 static enum pawl_error signals_collect(struct search *search)
 {
     struct signal_search found = {.consumed_count = 0};
+    if (search->wanted.size > 0 && !run_status_is_open(search->run->row.status) &&
+        search->run->row.backlog.count > 0) /* which its history does not have */
+        return signals_reject(search);
     for (size_t i = 0; i < search->later_count && !run_status_is_open(search->run->row.status); i++)
         TRY(signal_look(search, &found, search->later[i]));
     return PAWL_OK;

@@ -39,10 +39,14 @@ bool code_holds_step(const struct run_row *row, const struct step_row *step)
 
 bool code_awaits_signal(const struct code_row *code, struct bytes event)
 {
+    return code_awaits_type(code, value_map_string(event, BYTES_LITERAL("type")));
+}
+
+bool code_awaits_type(const struct code_row *code, struct bytes type)
+{
     if (code == NULL || code->phase != CODE_RUNNING || code->signals.size == 0)
         return false;
 
-    const struct bytes type = value_map_string(event, BYTES_LITERAL("type"));
     struct value_cursor cursor = value_cursor_of(code->signals);
     for (struct value_head head; value_next(&cursor, &head) == PAWL_OK;)
         if (head.kind == VALUE_STRING && bytes_equal(head.bytes, type))

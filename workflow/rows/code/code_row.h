@@ -116,6 +116,7 @@ void code_row_clear_open(struct code_row *code);
 bool code_holds_step(const struct run_row *row, const struct step_row *step);
 /* Returns whether the function waits for signals of the event's type. `code` can be NULL. */
 bool code_awaits_signal(const struct code_row *code, struct bytes event);
+bool code_awaits_type(const struct code_row *code, struct bytes type);
 /* The key of a turn in TABLE_TAKEN, which is deleted with its run. Turns count from 1. */
 struct bytes key_code_turn(struct arena *arena, struct id128 run, uint32_t number);
 /* Returns the operation that the `items` of a step or a history event name, or 0. */

@@ -1,10 +1,12 @@
 /* The functions of rows/find.h that also read the pages of a run. */
 #include "workflow/rows/code/pages.h"
 #include "workflow/rows/find.h"
+#include "workflow/rows/overflow/undo_pages.h"
 
 enum pawl_error find_run(const struct changes *rows, struct id128 run, struct run_row *row_out)
 {
     TRY(find_header(rows, run, row_out));
+    TRY(undo_pages_merge(rows, run, row_out, &(struct undo_filter){}));
     return pages_merge_all(rows, run, row_out);
 }
 

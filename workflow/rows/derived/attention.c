@@ -2,6 +2,7 @@
 
 #include "workflow/rows/attribute.h"
 #include "workflow/rows/derived/step_state.h"
+#include "workflow/rows/overflow/undo_pages.h"
 
 struct bytes key_concern(struct arena *arena, struct bytes namespace_name, enum concern concern,
                          const struct id128 *run)
@@ -16,12 +17,13 @@ uint32_t run_owed_compensations(const struct run_row *row)
         return 0;
 
     const struct pending_undo *undos = row->undos.elements;
-    uint32_t count = 0;
+    uint32_t inherited_count = 0;
+    const uint32_t count = (uint32_t)row->undos.count + undo_pages_count(row, &inherited_count);
     for (size_t i = 0; i < row->undos.count; i++)
-        count += !undos[i].is_inherited;
+        inherited_count += undos[i].is_inherited;
 
     /* A fork that has marked no compensation as inherited has taken over all of them. */
-    return count == row->undos.count && !id128_is_none(row->heir) ? 0 : count;
+    return inherited_count == 0 && !id128_is_none(row->heir) ? 0 : count - inherited_count;
 }
 
 uint32_t run_unhandled_outcomes(const struct run_row *row)

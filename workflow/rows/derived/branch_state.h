@@ -183,6 +183,13 @@ static inline bool token_row_is_draining(const struct token_row *row)
     return token_row_is_frozen(row) && step_state_of(&row->awaited) == STEP_OUT;
 }
 
+/* The same, including a compensation that a cancel waits for. */
+static inline bool run_row_drains(const struct run_row *run, const struct token_row *row)
+{
+    return token_row_is_draining(row) ||
+           (run->is_cancelling && branch_is_in_drain(row) && row->undoing.is_on);
+}
+
 /* Returns whether the branch compensates, and no timeout has ended a drain's wait for that. */
 static inline bool branch_compensation_is_awaited(const struct token_row *row)
 {

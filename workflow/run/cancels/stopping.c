@@ -14,6 +14,7 @@
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/state/item.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 
 static struct stopping_child *children_of(const struct run *run)
 {
@@ -337,7 +338,7 @@ enum pawl_error wf_stopping_close(struct decide *decide, struct run *run)
 bool wf_is_only_stopping(const struct run *run)
 {
     if (run_status_is_open(run->row.status) || run->undo_count == 0 ||
-        run->undo_count > count_of(run))
+        wf_undo_total(run) > run->undo_count || run->undo_count > count_of(run))
         return false;
 
     for (size_t i = 0; i < run->undo_count; i++)

@@ -15,6 +15,7 @@
 
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
+#include "proto/names/workflow_id.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/version.h"
@@ -481,7 +482,7 @@ static enum pawl_error run_begin_with(struct decide *decide, struct plan *plan,
                                               (const char *)id.data),
                                   .input = input,
                                   .event_index = heard->number.index};
-    if (!utf8_is_name(beginning.workflow_id))
+    if (!workflow_id_is_valid(beginning.workflow_id, decide->context->level))
         beginning.workflow_id = bytes_of(NULL, 0);
     TRY(run_begin(decide, plan, &beginning, refusal_out));
     if (*refusal_out != PAWL_E_EXISTS || beginning.workflow_id.size == 0)

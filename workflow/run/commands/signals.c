@@ -7,6 +7,7 @@
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/permit.h"
+#include "workflow/run/events/backlog.h"
 #include "workflow/run/events/reply.h"
 #include "workflow/run/events/signal_ids.h"
 #include "workflow/run/events/succession.h"
@@ -36,14 +37,31 @@ enum pawl_error wf_signal_is_known(struct decide *decide, struct run *run, struc
     return PAWL_OK;
 }
 
+/* The sender of such a signal needs the run itself to have it. */
+static bool is_urgent(const struct decide *decide)
+{
+    const struct command *command = decide->command;
+    return command->kind == CMD_PUBLISH &&
+           (command->publish.wants_reply || command->publish.visit.size > 0);
+}
+
+/* A signal that `is_starting` starts another run if this one leaves it unconsumed. */
 static enum pawl_error signal_receive(struct decide *decide, struct run *run, struct bytes event,
-                                      const struct journal_event *sent, bool *is_known_out)
+                                      const struct journal_event *sent, bool is_starting,
+                                      bool *is_known_out)
 {
     if (!run_status_is_open(run->row.status))
         return wf_refuse_ended(decide, run);
     TRY(wf_id_queue_reject(decide, run, true));
     TRY(wf_run_define(decide, run));
-    return wf_event_receive_unbounded(decide, run, event, sent, is_known_out);
+    if (wf_header_is_full(run) && !is_urgent(decide) &&
+        wf_backlog_has_room(decide, run, event, is_starting))
+        return wf_event_postpone(decide, run, event, sent, is_starting);
+
+    TRY(wf_event_receive_unbounded(decide, run, event, sent, is_known_out));
+    if (is_starting)
+        wf_signal_mark(run, event, SIGNAL_STARTING);
+    return PAWL_OK;
 }
 
 enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes event,
@@ -53,7 +71,7 @@ enum pawl_error wf_signal(struct decide *decide, struct run *run, struct bytes e
     if (*is_known_out)
         return PAWL_OK;
 
-    TRY(signal_receive(decide, run, event, sent, is_known_out));
+    TRY(signal_receive(decide, run, event, sent, false, is_known_out));
     return wf_chain_signal_keep(decide, run, event);
 }
 
@@ -81,44 +99,55 @@ static enum pawl_error continuation_check(struct decide *decide, const struct ru
                      FORWARDED_BYTES_MAX);
 }
 
+/* Returns whether the header has the signal of this decision, although it has no room for it. */
+static bool has_excess(const struct decide *decide, const struct run *run)
+{
+    const struct pending_event *arrivals = run->row.arrivals.elements;
+    const size_t count = run->row.arrivals.count;
+    return count > 0 && arrivals[count - 1].number.index == decide->context->index &&
+           (count > ARRIVALS_MAX || run_backlog(&run->row) != NULL);
+}
+
+static struct reason full_reason(struct decide *decide, uint32_t count)
+{
+    return REASON_WITH(decide->arena, MAILBOX_FULL,
+                       named_number("limit", count < SIGNALS_MAX ? ARRIVALS_MAX : SIGNALS_MAX),
+                       named_flag("canSkip", true));
+}
+
 enum pawl_error wf_signal_settle(struct decide *decide, struct run *run, struct bytes event)
 {
     TRY(continuation_check(decide, run));
-    if (run->row.arrivals.count <= ARRIVALS_MAX)
+    if (!has_excess(decide, run))
         return PAWL_OK;
+
+    const uint32_t count = run_signal_count(&run->row) - 1;
     const struct bytes type = value_map_string(event, BYTES_LITERAL("type"));
     if (!may_listen_for(run->definition, type))
-        return wf_reject(decide, PAWL_E_CONFLICT,
-                         REASON_WITH(decide->arena, MAILBOX_FULL,
-                                     named_number("limit", ARRIVALS_MAX),
-                                     named_flag("canSkip", true)),
-                         "the run already has %d unconsumed signals, and its definition never "
+        return wf_reject(decide, PAWL_E_CONFLICT, full_reason(decide, count),
+                         "the run already has %u unconsumed signals, and its definition never "
                          "listens for '%.*s'; nothing was changed; check the signal's type, and "
                          "skip unwanted signals by their type",
-                         ARRIVALS_MAX, TEXT_OF(type));
+                         count, TEXT_OF(type));
     const enum pawl_error error = wf_event_offer_now(decide, run, NULL);
     if (error != PAWL_E_BUSY) /* an earlier event comes first */
         TRY(error);
-    if (run->row.arrivals.count <= ARRIVALS_MAX)
+    if (!has_excess(decide, run))
         return PAWL_OK;
     if (run->definition->is_code)
         return wf_reject(
-            decide, PAWL_E_QUOTA,
-            REASON_WITH(decide->arena, MAILBOX_FULL, named_number("limit", ARRIVALS_MAX),
-                        named_flag("canSkip", true)),
-            "the run already has %d unconsumed signals, and its function %s; nothing was "
+            decide, PAWL_E_QUOTA, full_reason(decide, count),
+            "the run already has %u unconsumed signals, and its function %s; nothing was "
             "changed; send it again later; to absorb bursts, let the function receive "
             "signals while its steps run, or put several items into one signal",
-            ARRIVALS_MAX,
+            count,
             code_awaits_signal(run_code(&run->row), event) ? "has yet to take its turn"
                                                            : "is not waiting for this type now");
-    return wf_reject(decide, PAWL_E_QUOTA,
-                     REASON_WITH(decide->arena, MAILBOX_FULL, named_number("limit", ARRIVALS_MAX),
-                                 named_flag("canSkip", true)),
-                     "the run already has %d unconsumed signals, and no task can consume this one "
+    return wf_reject(decide, PAWL_E_QUOTA, full_reason(decide, count),
+                     "the run already has %u unconsumed signals, and no task can consume this one "
                      "now; nothing was changed; send it again later, or skip unwanted signals "
                      "by their type",
-                     ARRIVALS_MAX);
+                     count);
 }
 
 static struct command start_of(const struct decide *decide, struct bytes namespace_name)
@@ -172,16 +201,16 @@ static size_t starting_bytes(const struct run *run)
 /* Checks that the signals which a new run has from a failed one leave room for another. */
 static enum pawl_error room_check(struct decide *decide, const struct run *run, struct bytes event)
 {
-    if (run->row.arrivals.count == 0 || (run->row.arrivals.count < ARRIVALS_MAX &&
-                                         starting_bytes(run) + event.size <= STARTING_BYTES_MAX))
+    if (run_signal_count(&run->row) == 0 ||
+        (!wf_header_is_full(run) && starting_bytes(run) + event.size <= STARTING_BYTES_MAX))
         return PAWL_OK;
     return wf_reject(decide, PAWL_E_QUOTA,
                      REASON_WITH(decide->arena, MAILBOX_FULL, named_number("limit", ARRIVALS_MAX),
                                  named_flag("canSkip", true)),
-                     "the failed workflow '%.*s' holds %zu unconsumed signals with start, and has "
+                     "the failed workflow '%.*s' holds %u unconsumed signals with start, and has "
                      "no room for this one; nothing was changed; retry that workflow, or skip "
                      "unwanted signals by their type",
-                     TEXT_OF(run->row.workflow_id), run->row.arrivals.count);
+                     TEXT_OF(run->row.workflow_id), run_signal_count(&run->row));
 }
 
 /* decide->command is the start. `failed` is the failed run that has the ID, or none. */
@@ -192,6 +221,7 @@ static enum pawl_error new_run_signal(struct decide *decide, struct bytes event,
     TRY(wf_run_new(decide, run));
     TRY(listen_check(decide, run));
     TRY(wf_run_enter(decide, run));
+    TRY(wf_run_await_id(decide, run));
     TRY(wf_slot_claim(decide, run));
     if (!id128_is_none(failed))
         TRY(wf_initial_signals_inherit(decide, failed, run));
@@ -246,10 +276,9 @@ static enum pawl_error open_run_signal(struct decide *decide, struct bytes event
     if (*is_known_out)
         return PAWL_OK;
 
-    TRY(signal_receive(decide, run, event, sent, is_known_out));
-    /* A marked signal that the run leaves unconsumed starts another run, which reuses the ID. */
-    if (decide->command->publish.on_reuse == ON_REUSE_ALLOW)
-        wf_signal_mark(run, event, SIGNAL_STARTING);
+    /* Another run would reuse the ID. */
+    const bool is_starting = decide->command->publish.on_reuse == ON_REUSE_ALLOW;
+    TRY(signal_receive(decide, run, event, sent, is_starting, is_known_out));
     TRY(wf_signal_id_keep(decide, run, event));
     return open_run_check(decide, run);
 }
@@ -321,6 +350,8 @@ static enum pawl_error successor_start(struct decide *decide)
     TRY(wf_run_succeed(decide, succession, &run));
     for (size_t i = 0; i < succession->count; i++)
         TRY(signal_pass(decide, succession, i, &run));
+    wf_backlog_inherit(decide, &run, succession->backlog);
+    TRY(wf_backlog_expect(decide, &run));
     TRY(wf_advance(decide, &run));
     return wf_run_finish(decide, &run);
 }

@@ -10,12 +10,13 @@
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/members.h"
 #include "workflow/run/decision/request.h"
-#include "workflow/run/events/expiry_batches.h"
+#include "workflow/run/events/backlog.h"
 #include "workflow/run/events/topics.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/fire.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/look.h"
+#include "workflow/run/expiry/expiry_batches.h"
 #include "workflow/run/paging/page_in.h"
 #include "workflow/run/repair/parked.h"
 #include "workflow/run/slots/slots.h"
@@ -23,12 +24,13 @@
 #include "workflow/run/throttle/id_queue.h"
 #include "workflow/run/throttle/revoked.h"
 #include "workflow/run/throttle/verdict.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 
 /* What the innermost task has waited for. While the run is paused it is only noted. */
 static enum pawl_error token_timer(struct decide *decide, struct run *run, struct token *token)
 {
     token->row.timer = 0;
-    if (token_row_is_draining(&token->row))
+    if (run_row_drains(&run->row, &token->row))
         return wf_drain_fire(decide, run, token);
     if ((run_is_suspended(&run->row) && !WF_MUTANT(PAUSED_RUN_GOES_ON)) ||
         token_row_is_frozen(&token->row))
@@ -188,6 +190,10 @@ enum pawl_error wf_timer(struct decide *decide)
     TRY(changes_delete(&decide->changes, TABLE_TIMER, arena_copy(decide->arena, key)));
     if (row.kind == TIMER_ERRAND || row.kind == TIMER_SCHEDULE || row.kind == TIMER_HEARD)
         return PAWL_OK;
+    if (row.kind == TIMER_DISCARD)
+        return wf_discards_delete(decide, run, &row);
+    if (row.kind == TIMER_BACKLOG)
+        return wf_backlog_drop_continue(decide, run, number, &row);
     if (row.kind == TIMER_REVOKED)
         return wf_revoked_expire(decide, row.row);
     if (row.kind == TIMER_ADMISSION)

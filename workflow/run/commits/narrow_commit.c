@@ -5,6 +5,7 @@
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/eval/undo.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 #include "workflow/run/warnings/watch.h"
 
 /* ---- the mark ---- */
@@ -55,6 +56,9 @@ enum pawl_error wf_narrow_commit_note(struct decide *decide, struct run *run, ui
                                       struct bytes items)
 {
     enum pawl_error result = PAWL_OK;
+    if (!run->definition->is_code && committed > 1)
+        TRY(wf_undos_merge(decide, run,
+                           (struct undo_filter){.unmarked_tasks = {1, committed - 1}}));
     for (size_t i = 0; i < run->undo_count && !run->definition->is_code; i++) {
         const enum pawl_error error =
             work_mark(decide, run, run->definition->tasks[committed], items, &run->undos[i]);
@@ -102,14 +106,17 @@ enum pawl_error wf_reversal_skip(struct decide *decide, struct run *run, const s
     if (!is_marked || token->resolved_doubt == 0)
         return PAWL_OK;
 
+    struct discards discards = {};
+    TRY(wf_undos_merge_scope(decide, run, token, &token->row.undoing, false));
+
     /* Work in doubt keeps its own question, and so does work that is meant to be reversed. */
     for (size_t i = run->undo_count; i-- > 0;) {
         const struct pending_undo *each = &run->undos[i];
-        if (each->precedes_commit && !each->is_unknown &&
+        if (each->precedes_commit && !each->is_unknown && !wf_undo_is_running(run, each->number) &&
             wf_undo_is_inside(run, token, &token->row.undoing, each) &&
             !task_accepts(run->definition, run->definition->tasks[each->task],
                           ACCEPT_COMMIT_TOO_NARROW))
-            TRY(wf_undo_drop(decide, run, each->number));
+            TRY(wf_discard(decide, run, each->number, &discards));
     }
-    return PAWL_OK;
+    return wf_discards_finish(decide, run, &discards);
 }

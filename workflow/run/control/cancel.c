@@ -3,6 +3,7 @@
 
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/clauses/request_form.h"
+#include "workflow/rows/overflow/backlog.h"
 #include "workflow/run/cancels/kept_cancel.h"
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
@@ -48,7 +49,7 @@ enum pawl_error wf_cancel(struct decide *decide, struct run *run)
 
 enum pawl_error wf_terminate(struct decide *decide, struct run *run)
 {
-    run->discarded_signal_count = (uint32_t)run->row.arrivals.count;
+    run->discarded_signal_count = run_signal_count(&run->row);
     return wf_run_close(decide, run, RUN_TERMINATED, 0);
 }
 

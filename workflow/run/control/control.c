@@ -560,7 +560,7 @@ enum pawl_error wf_control_carry_out(struct decide *decide, struct run *run)
         return refuse_again(decide, run);
     if (control->act == CONTROL_MIGRATE && wf_has_fault(run) && !had_fault)
         return wf_refuse_fault(decide, "the run would fail immediately under that version");
-    TRY(wf_overdue_check(decide, overdue_us)); /* last, because a renewal cures only this */
+    TRY(wf_overdue_check(decide, run, overdue_us)); /* last, because a renewal cures only this */
     if (goes_on && control->act != CONTROL_CANCEL && run_status_is_open(run->row.status))
         TRY(wf_quota_reopen(decide, run->row.namespace_name));
     return wf_run_finish(decide, run);

@@ -14,6 +14,7 @@
 #include "workflow/run/decision/request.h"
 #include "workflow/run/eval/attributes.h"
 #include "workflow/run/eval/run.h"
+#include "workflow/run/events/backlog.h"
 #include "workflow/run/events/signal_ids.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/family.h"
@@ -75,10 +76,13 @@ enum pawl_error wf_run_forget(struct decide *decide, struct id128 run, struct ru
         TRY(changes_delete(&decide->changes, TABLE_ATTEMPT, key_run_number(decide->arena, run, 0)));
     for (size_t i = 0; i < row->arrivals.count && id128_is_none(row->heir); i++)
         TRY(wf_signal_id_delete(decide, row, i));
+    TRY(wf_backlog_drop(decide, run, row, (struct queue_selection){.plain = true, .starting = true},
+                        BACKLOG_DELETED));
     row->status = RUN_FORGOTTEN;
     row->input = row->result = row->context = 0;
     row->request_outcome = row->baggage = row->parent_workflow_id = bytes_of(NULL, 0);
     row->values = row->tokens = row->undos = row->checkpoints = row->code = (struct list){NULL, 0};
+    row->undo_pages = (struct list){NULL, 0};
     return wf_search_concerns(decide, run, row);
 }
 

@@ -4,6 +4,7 @@
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
+#include "workflow/run/events/backlog.h"
 #include "workflow/run/events/coming.h"
 #include "workflow/run/events/event_ids.h"
 #include "workflow/run/events/signal_ids.h"
@@ -72,12 +73,16 @@ enum pawl_error wf_skip_signals(struct decide *decide, struct run *run)
     }
     if (!is_loaded)
         return PAWL_E_NOT_LOADED;
-    if (kept == run->row.arrivals.count && run->reliving == NULL)
+
+    const uint32_t count_before = run_signal_count(&run->row);
+    const struct queue_selection selection = {true, true, decide->command->control.signals};
+    run->row.arrivals.count = kept;
+    TRY(wf_backlog_drop(decide, run->id, &run->row, selection, BACKLOG_SKIPPED));
+    run->discarded_signal_count = count_before - run_signal_count(&run->row);
+    if (run->discarded_signal_count == 0 && run->reliving == NULL)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(SIGNAL_NOT_FOUND),
                          "the run has no unconsumed signal of the type '%.*s'; nothing was changed",
                          TEXT_OF(decide->command->control.signals));
-    run->discarded_signal_count = (uint32_t)(run->row.arrivals.count - kept);
-    run->row.arrivals.count = kept;
     if (!run_status_is_open(run->row.status))
         return PAWL_OK;
     if (has_waiter)

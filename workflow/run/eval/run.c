@@ -21,6 +21,7 @@
 #include "workflow/run/state/value.h"
 #include "workflow/run/storage/request_record.h"
 #include "workflow/run/storage/unknown.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 #include "workflow/run/warnings/warning.h"
 
 enum pawl_error wf_tokens_open(struct decide *decide, struct run *run)
@@ -66,6 +67,7 @@ enum pawl_error wf_run_load(struct decide *decide, struct id128 id, struct run *
 
 enum pawl_error wf_run_load_pages(struct decide *decide, struct run *run)
 {
+    TRY(wf_undos_merge(decide, run, (struct undo_filter){}));
     if (paged_count(&run->row, PAGED_ALL) == 0)
         return PAWL_OK;
 
@@ -259,6 +261,10 @@ enum pawl_error wf_header_put(struct decide *decide, struct id128 id, struct run
     struct run_row stored = *row;
     if (row->code.count > 0)
         TRY(wf_page_out(decide, id, row, &stored));
+    TRY(undo_pages_store(&decide->changes, id, row,
+                         decide->context->level >= LEVEL_HIGHER_LIMITS &&
+                             !decide->context->keeps_headers_whole,
+                         &stored));
     if (row->is_unnamed)
         stored.workflow_id = bytes_of(NULL, 0);
     if (row->has_lanes && stored.tokens.count > 1) {

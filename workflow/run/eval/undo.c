@@ -13,22 +13,14 @@
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/visit.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 #include "workflow/run/warnings/large_member.h"
-
-static void undo_forget(struct run *run, uint32_t number)
-{
-    size_t kept = 0;
-    for (size_t i = 0; i < run->undo_count; i++)
-        if (run->undos[i].number != number)
-            run->undos[kept++] = run->undos[i];
-    run->undo_count = kept;
-}
 
 enum pawl_error wf_undo_delete(struct decide *decide, struct run *run, uint32_t number)
 {
-    undo_forget(run, number);
-    return changes_delete(&decide->changes, TABLE_COMPENSATION,
-                          key_run_number(decide->arena, run->id, number));
+    struct discards discards = {.numbers = &(uint32_t){0}, .capacity = 1};
+    TRY(wf_discard(decide, run, number, &discards));
+    return wf_discards_finish(decide, run, &discards);
 }
 
 struct pending_undo *wf_undo_undecided(const struct run *run, const struct token *token)
@@ -102,6 +94,7 @@ static enum pawl_error same_visit_drop(struct decide *decide, struct run *run, s
 {
     if (WF_MUTANT(UNDO_DOUBLED))
         return PAWL_OK;
+    TRY(wf_undos_merge_visit(decide, run, fresh->task, fresh->visit));
     for (size_t i = run->undo_count; i-- > 0;) {
         const struct pending_undo pending = run->undos[i];
         if (run->definition->is_code && is_undone_by_other(run, token, pending.number))
@@ -303,6 +296,7 @@ enum pawl_error wf_undo_of_work(struct decide *decide, struct run *run, struct t
         .task = task->index, .pointer = task->pointer, .captured_us = decide->context->now_us};
     *pending_out = NULL;
     TRY(visit_find(decide, run, token, undo_out));
+    TRY(wf_undos_merge_visit(decide, run, task->index, undo_out->visit));
     for (size_t i = 0; i < run->undo_count; i++)
         if (run->undos[i].task == task->index && bytes_equal(run->undos[i].visit, undo_out->visit))
             *pending_out = &run->undos[i];
@@ -339,12 +333,13 @@ enum pawl_error wf_undo_work_key(struct decide *decide, const struct run *run,
     return wf_idempotency_key(decide->arena, run->id, &step, key_out);
 }
 
-enum pawl_error wf_undo_is_stored(struct decide *decide, const struct run *run,
-                                  const struct token *token, bool *is_stored_out)
+enum pawl_error wf_undo_is_stored(struct decide *decide, struct run *run, const struct token *token,
+                                  bool *is_stored_out)
 {
     struct bytes visit;
     *is_stored_out = false;
     TRY(wf_visit(decide, run, token, &visit));
+    TRY(wf_undos_merge_visit(decide, run, wf_token_top(token)->task, visit));
     for (size_t i = 0; i < run->undo_count; i++) {
         struct undo_row undo;
         if (run->undos[i].task != wf_token_top(token)->task ||
@@ -367,6 +362,18 @@ uint32_t wf_undo_of_call(const struct run *run, const struct token *token)
     return 0;
 }
 
+enum pawl_error wf_undos_merge_call(struct decide *decide, struct run *run,
+                                    const struct token *token)
+{
+    const struct task_frame *frame = wf_token_top(token);
+    struct item_buffer buffer;
+    return wf_undos_merge(
+        decide, run,
+        (struct undo_filter){.mark = frame->undo_mark,
+                             .tasks = {frame->task, frame->task},
+                             .item = wf_item_path(token, wf_item_depth(run, token), &buffer)});
+}
+
 uint32_t wf_undo_of_child(const struct run *run, struct id128 child)
 {
     char text[37];
@@ -378,12 +385,18 @@ uint32_t wf_undo_of_child(const struct run *run, struct id128 child)
     return number;
 }
 
+bool wf_undo_is_running(const struct run *run, uint32_t number)
+{
+    const struct token *token = run->tokens;
+    while (token != NULL && token->row.undoing.undo != number)
+        token = token->next;
+    return token != NULL;
+}
+
 enum pawl_error wf_undo_drop(struct decide *decide, struct run *run, uint32_t number)
 {
-    for (const struct token *token = run->tokens; token != NULL; token = token->next)
-        if (token->row.undoing.undo == number)
-            return PAWL_OK;
-    return number != 0 ? wf_undo_delete(decide, run, number) : PAWL_OK;
+    return number != 0 && !wf_undo_is_running(run, number) ? wf_undo_delete(decide, run, number)
+                                                           : PAWL_OK;
 }
 
 uint32_t wf_child_call_mark(const struct run *run, const struct token *token)
@@ -412,8 +425,10 @@ enum pawl_error wf_undo_capture_child(struct decide *decide, struct run *run,
     if (undo.visit.data == NULL)
         return PAWL_E_NO_MEMORY;
     TRY(wf_name_get(decide, run, task, &undo.name));
-    if (step->attempt > 1)
+    if (step->attempt > 1) {
+        TRY(wf_undos_merge_child(decide, run, step->session));
         TRY(wf_undo_drop(decide, run, wf_undo_of_child(run, step->session)));
+    }
     TRY(undo_add(decide, run, token, &undo));
     run->undos[run->undo_count - 1].commits_workflow = step->commits_workflow;
     run->undos[run->undo_count - 1].commit_mark = wf_child_call_mark(run, token);
@@ -449,13 +464,30 @@ bool wf_undo_is_inside(const struct run *run, const struct token *token,
            bytes_have_prefix(pending->item, wf_item_of_scope(run, token, undoing, &buffer));
 }
 
-void wf_undos_mark_overdue(struct run *run, const struct token *token)
+enum pawl_error wf_undos_merge_scope(struct decide *decide, struct run *run,
+                                     const struct token *token, const struct undoing *undoing,
+                                     bool is_newest)
+{
+    struct undo_filter filter = {.mark = undoing->mark, .is_newest = is_newest};
+    struct item_buffer buffer;
+    if (undoing->has_scope && undo_page_find(&run->row, &filter) != NULL) {
+        const struct task *scope = run->definition->tasks[undoing->scope];
+        filter.tasks = (struct number_range){scope->index, scope->last};
+        filter.item = wf_item_of_scope(run, token, undoing, &buffer);
+    }
+    return wf_undos_merge(decide, run, filter);
+}
+
+enum pawl_error wf_undos_mark_overdue(struct decide *decide, struct run *run,
+                                      const struct token *token)
 {
     if (wf_item_depth(run, token) == 0)
-        return;
+        return PAWL_OK;
+    TRY(wf_undos_merge_scope(decide, run, token, &token->row.undoing, false));
     for (size_t i = 0; i < run->undo_count; i++)
         run->undos[i].is_overdue |=
             wf_undo_is_inside(run, token, &token->row.undoing, &run->undos[i]);
+    return PAWL_OK;
 }
 
 /* The token's scope has work that must keep its keys: other branches of a `fork` that the token is
@@ -536,9 +568,17 @@ enum pawl_error wf_undos_detach(struct decide *decide, struct run *run, struct i
 
 enum pawl_error wf_undos_drop(struct decide *decide, struct run *run)
 {
+    if (run->undo_count == 0)
+        return PAWL_OK;
+    TRY(wf_undos_merge(decide, run, (struct undo_filter){}));
+
+    const struct discards discards = {
+        .numbers = arena_room(decide->arena, run->undo_count * sizeof *discards.numbers),
+        .count = run->undo_count};
+    if (discards.numbers == NULL)
+        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < run->undo_count; i++)
-        TRY(changes_delete(&decide->changes, TABLE_COMPENSATION,
-                           key_run_number(decide->arena, run->id, run->undos[i].number)));
+        discards.numbers[i] = run->undos[i].number;
     run->undo_count = 0;
-    return PAWL_OK;
+    return wf_discards_finish(decide, run, &discards);
 }

@@ -23,10 +23,13 @@ MUST_USE enum pawl_error wf_undo_compute(struct decide *decide, struct run *run,
 bool wf_undo_reads_output(const struct compensation_spec *spec);
 /* Whether an earlier attempt of the innermost frame's call has stored a compensation, which this
  * one would replace. */
-MUST_USE enum pawl_error wf_undo_is_stored(struct decide *decide, const struct run *run,
+MUST_USE enum pawl_error wf_undo_is_stored(struct decide *decide, struct run *run,
                                            const struct token *token, bool *is_stored_out);
 /* Returns the number of the compensation that the innermost frame's call has stored, or 0. */
 uint32_t wf_undo_of_call(const struct run *run, const struct token *token);
+/* Merges the pages that may have it (undo_pages/undo_pages.h). */
+MUST_USE enum pawl_error wf_undos_merge_call(struct decide *decide, struct run *run,
+                                             const struct token *token);
 /* Whether a rule of cluster version 10 applies that records an event of this kind for the
  * task. A replay follows the history, which may be older than the rule. */
 bool wf_undo_rule_applies(const struct run *run, const struct task *task, enum event_kind kind);
@@ -42,6 +45,7 @@ MUST_USE enum pawl_error wf_undo_capture_child(struct decide *decide, struct run
 uint32_t wf_child_call_mark(const struct run *run, const struct token *token);
 /* The number under which a child's compensation is noted; 0: it is not. */
 uint32_t wf_undo_of_child(const struct run *run, struct id128 child);
+bool wf_undo_is_running(const struct run *run, uint32_t number);
 /* Discards a compensation, unless it is running or `number` is 0. */
 MUST_USE enum pawl_error wf_undo_drop(struct decide *decide, struct run *run, uint32_t number);
 /* Like wf_undo_capture, for a call that has failed with decide->fault, if its definition wants it
@@ -72,9 +76,14 @@ MUST_USE enum pawl_error wf_undo_delete(struct decide *decide, struct run *run, 
 /* Whether a pending compensation belongs to `undoing`, which the token runs. */
 bool wf_undo_is_inside(const struct run *run, const struct token *token,
                        const struct undoing *undoing, const struct pending_undo *pending);
+/* Merges the pages that may have such compensations, or only the newest of them. */
+MUST_USE enum pawl_error wf_undos_merge_scope(struct decide *decide, struct run *run,
+                                              const struct token *token,
+                                              const struct undoing *undoing, bool is_newest);
 /* Marks the rest of the token's interrupted compensation as overdue, if it is in an item of a
  * batch. Repeating the item gives that work new keys, so the old work must be compensated first. */
-void wf_undos_mark_overdue(struct run *run, const struct token *token);
+MUST_USE enum pawl_error wf_undos_mark_overdue(struct decide *decide, struct run *run,
+                                               const struct token *token);
 /* Gives the tasks in the scope of a compensation new idempotency keys, unless it has completed a
  * step and so did that before: work that is redone after a compensation is new work. It
  * does nothing if the scope includes concurrent branches, whose attempts must keep their keys. */

@@ -2,6 +2,7 @@
 
 #include "proto/base/array.h"
 #include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/events/backlog.h"
 #include "workflow/run/events/topics.h"
 #include "workflow/run/state/listening.h"
 
@@ -96,7 +97,7 @@ static enum pawl_error listeners_expect(struct decide *decide, const struct run 
 {
     const struct event_number beginning = {0, 0};
     struct coming coming;
-    bool is_behind = false;
+    bool is_behind = wf_backlog_is_unseen(run, listeners);
     for (size_t i = 0; i < listeners->count; i++)
         is_behind |= listeners->all[i].listening.is_behind;
     TRY(wf_coming_find(decide, run, listeners, beginning, EVENT_NOWHERE, &coming));
@@ -109,6 +110,7 @@ enum pawl_error wf_coming_expect(struct decide *decide, const struct run *run)
     struct listeners listeners;
     if (run->reliving != NULL) /* its history says what comes */
         return PAWL_OK;
+    TRY(wf_backlog_expect(decide, run));
     TRY(wf_listeners_find(decide, run, &listeners));
     return listeners_expect(decide, run, &listeners);
 }

@@ -160,10 +160,24 @@ enum pawl_error wf_chain_signal_delete(struct decide *decide, const struct run *
     if (run->row.code.count == 0 || run->reliving != NULL)
         return PAWL_OK;
 
+    return wf_signal_digest_delete(decide, run->row.namespace_name, chain_digest_of(run, event));
+}
+
+/* ---- signals in a backlog ---- */
+
+struct id128 wf_signal_digest(const struct run *run, struct bytes event, bool is_starting)
+{
+    if (is_starting)
+        return digest_of(run->row.namespace_name, run->row.workflow_id, event);
+    return run->row.code.count > 0 ? chain_digest_of(run, event) : (struct id128){};
+}
+
+enum pawl_error wf_signal_digest_delete(struct decide *decide, struct bytes namespace_name,
+                                        struct id128 digest)
+{
     struct event_id_row id;
-    const struct id128 digest = chain_digest_of(run, event);
-    const enum pawl_error error = id_get(decide, run->row.namespace_name, digest, &id);
+    const enum pawl_error error = id_get(decide, namespace_name, digest, &id);
     if (error != PAWL_OK)
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
-    return id_delete(decide, run->row.namespace_name, digest, id.until_us);
+    return id_delete(decide, namespace_name, digest, id.until_us);
 }

@@ -37,4 +37,9 @@ MUST_USE enum pawl_error wf_chain_signal_keep(struct decide *decide, const struc
 MUST_USE enum pawl_error wf_chain_signal_delete(struct decide *decide, const struct run *run,
                                                 struct bytes event);
 
+/* Returns what names the row of a signal's ID, or none. The second function deletes that row. */
+struct id128 wf_signal_digest(const struct run *run, struct bytes event, bool is_starting);
+MUST_USE enum pawl_error wf_signal_digest_delete(struct decide *decide, struct bytes namespace_name,
+                                                 struct id128 digest);
+
 #endif

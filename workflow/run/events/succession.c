@@ -4,6 +4,7 @@
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
+#include "workflow/run/events/backlog.h"
 #include "workflow/run/state/value.h"
 
 size_t wf_forwarded_bytes(const struct run *run)
@@ -44,6 +45,11 @@ static enum pawl_error signals_forward(struct decide *decide, struct run *run,
         TRY(wf_journal(decide, run, &told));
     }
     run->row.arrivals.count = kept;
+
+    const struct queue_selection selection = {.plain = mode_min == SIGNAL_PLAIN, .starting = true};
+    TRY(wf_backlog_split(decide, &run->row, selection, &succession->backlog));
+    if (succession->backlog != NULL)
+        succession->backlog->is_initial |= mode_min != SIGNAL_PLAIN;
     return PAWL_OK;
 }
 
@@ -77,7 +83,7 @@ static bool has_signal(const struct run *run, enum signal_mode mode)
     for (size_t i = 0; i < run->row.arrivals.count; i++)
         if (arrivals[i].mode == mode)
             return true;
-    return false;
+    return wf_backlog_has_mode(&run->row, mode);
 }
 
 /* The signals that a run started with give it a successor only if it fails ahead of a queued start.
@@ -91,7 +97,7 @@ static enum pawl_error need_find(struct decide *decide, const struct run *run,
         !has_signal(run, SIGNAL_INITIAL))
         return PAWL_OK;
     TRY(find_run(&decide->changes, run->row.behind, &behind));
-    *is_needed_out = behind.arrivals.count == 0;
+    *is_needed_out = run_signal_count(&behind) == 0;
     return PAWL_OK;
 }
 

@@ -11,6 +11,7 @@
 #ifndef PAWL_WORKFLOW_RUN_SUCCESSION_H
 #define PAWL_WORKFLOW_RUN_SUCCESSION_H
 
+#include "workflow/rows/listings/listings.h"
 #include "workflow/run/eval/run.h"
 
 enum { FORWARDED_BYTES_MAX = 2 << 20 }; /* of the signals that a continuation passes on */
@@ -21,6 +22,7 @@ struct succession {
     struct bytes *signals;          /* in their order */
     struct pending_event *arrivals; /* the same, as the earlier run had them */
     size_t count;
+    struct backlog *backlog;         /* with those that follow them; may be NULL */
     struct id128 run;                /* its ID; none: it is drawn later */
     const struct run_row *continued; /* NULL: it is no continuation */
     struct id128 continued_id;

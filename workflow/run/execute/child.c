@@ -38,6 +38,7 @@
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/storage/unknown.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 #include "workflow/run/warnings/overdue.h"
 
 /* ---- errands on their way ---- */
@@ -607,6 +608,7 @@ enum pawl_error wf_child_leave(struct decide *decide, struct run *run, const str
         TRY(wf_children_have_work(decide, run->id, &(struct list){&place, 1}, &leaves_undos));
     if (wf_step_commits_workflow(run, step)) /* its compensation is the pending commit */
         leaves_undos |= run_commits_parent(&child) || run_status_is_open(child.status);
+    TRY(wf_undos_merge_child(decide, run, step->session));
     return leaves_undos && wf_undo_of_child(run, step->session) == 0
                ? wf_child_capture(decide, run, token, step, run_status_is_open(child.status))
                : PAWL_OK;
@@ -638,6 +640,7 @@ enum pawl_error wf_child_skip(struct decide *decide, struct run *run, const stru
     struct run_row child;
     struct id128 id;
     wf_work_lasts(run);
+    TRY(wf_undos_merge_child(decide, run, step->session));
     TRY(wf_undo_drop(decide, run, wf_undo_of_child(run, step->session)));
     if (run->reliving != NULL)
         return PAWL_OK;

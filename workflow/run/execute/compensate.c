@@ -28,6 +28,7 @@
 #include "workflow/run/recovery/retry.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/item.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 #include "workflow/run/warnings/answers.h"
 #include "workflow/run/warnings/watch.h"
 
@@ -156,6 +157,26 @@ static const struct pending_undo *undo_choose(const struct run *run, const struc
         unknown = each;
     }
     return unknown;
+}
+
+/* Like undo_choose, but first merges the pages that may have an entry which comes earlier. */
+static enum pawl_error undo_find(struct decide *decide, struct run *run, const struct token *token,
+                                 const struct pending_undo **pending_out)
+{
+    TRY(wf_commits_merge(decide, run));
+    for (size_t count = SIZE_MAX; count != run->undo_count;) {
+        const struct pending_undo *chosen = *pending_out = undo_choose(run, token);
+        struct undoing rest = token->row.undoing;
+        if (run->row.undo_pages.count == 0 ||
+            (chosen != NULL && chosen == wf_commit_blocking(run, token)))
+            return PAWL_OK;
+
+        if (chosen != NULL && !chosen->is_unknown)
+            rest.mark = chosen->number;
+        count = run->undo_count;
+        TRY(wf_undos_merge_scope(decide, run, token, &rest, true));
+    }
+    return PAWL_OK;
 }
 
 static enum pawl_error arguments_give(struct decide *decide, struct run *run,
@@ -299,7 +320,10 @@ static enum pawl_error undo_continue(struct decide *decide, struct run *run, str
         return PAWL_OK;
 
     const bool is_too_late = token->row.undoing.keeps_result && run_is_irrevocable(&run->row);
-    const struct pending_undo *pending = is_too_late ? NULL : undo_choose(run, token);
+    const bool is_taken_over = run->row.is_cancelling; /* by the compensation of that cancel */
+    const struct pending_undo *pending = NULL;
+    if (!is_too_late && !is_taken_over)
+        TRY(undo_find(decide, run, token, &pending));
     if (pending == NULL)
         return compensate_end(decide, run, token);
     return undo_schedule(decide, run, token, pending);
@@ -325,20 +349,21 @@ enum pawl_error wf_undos_commit(struct decide *decide, struct run *run, struct t
 {
     const struct undoing scope = {
         .has_scope = task->has_scope, .scope = task->scope, .mark = wf_scope_mark(token, task)};
-    const size_t count_before = run->undo_count;
+    struct discards discards = {};
+    TRY(wf_undos_merge_scope(decide, run, token, &scope, false));
     for (size_t i = run->undo_count; i-- > 0 && run->undos[i].number > scope.mark;)
         if (wf_undo_is_inside(run, token, &scope, &run->undos[i]) &&
             !is_in_use(run, &run->undos[i])) {
             TRY(wf_operation_keep(decide, run, &run->undos[i]));
-            TRY(wf_undo_delete(decide, run, run->undos[i].number));
+            TRY(wf_discard(decide, run, run->undos[i].number, &discards));
         }
-    if (run->undo_count < count_before) {
+    TRY(wf_discards_finish(decide, run, &discards));
+    if (discards.count > 0) {
         wf_work_lasts(run);
         run->row.has_committed = true;
     }
-    return wf_journal_task(
-        decide, run, token, EV_TASK_COMPLETED, task,
-        wf_text(decide, "%zu " DETAIL_COUNT_COMMITTED, count_before - run->undo_count));
+    return wf_journal_task(decide, run, token, EV_TASK_COMPLETED, task,
+                           wf_text(decide, "%zu " DETAIL_COUNT_COMMITTED, discards.count));
 }
 
 enum pawl_error wf_commit(struct decide *decide, struct run *run, struct token *token,
@@ -368,6 +393,7 @@ enum pawl_error wf_compensate_recalled(struct decide *decide, struct run *run)
 {
     struct token *token = run->tokens;
     token->row.undoing = (struct undoing){.is_on = true, .is_for_cancel = true};
+    TRY(wf_commits_merge(decide, run));
     for (size_t i = 0; i < run->undo_count; i++)
         token->row.undoing.keeps_result |=
             wf_undo_commits_workflow(run->definition, &run->undos[i]);
@@ -396,7 +422,10 @@ static enum pawl_error scope_compensate(struct decide *decide, struct run *run, 
     scope.is_on = scope.has_scope = true;
     scope.scope = task->index;
     token->row.undoing = scope;
-    *has_started_out = undo_choose(run, token) != NULL;
+
+    const struct pending_undo *first;
+    TRY(undo_find(decide, run, token, &first));
+    *has_started_out = first != NULL;
     if (!*has_started_out) {
         token->row.undoing = (struct undoing){.is_on = false};
         return PAWL_OK;

@@ -4,6 +4,7 @@
 
 #include "proto/reasons/details.h"
 #include "workflow/rows/mutant.h"
+#include "workflow/rows/overflow/backlog.h"
 #include "workflow/run/commits/passed_commit.h"
 #include "workflow/run/commits/unfinished.h"
 #include "workflow/run/decision/timer_rows.h"
@@ -156,11 +157,28 @@ static bool has_timeout(const struct token *token)
     return false;
 }
 
+static enum pawl_error token_cancel(struct decide *decide, struct run *run, struct token *token)
+{
+    decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+    TRY(wf_token_interrupt(decide, run, token));
+    wf_token_park(token, MOVE_RESUME); /* which it never does */
+    return PAWL_OK;
+}
+
 static enum pawl_error frozen_settle(struct decide *decide, struct run *run, struct token *token)
 {
-    if (!wf_drain_awaits_step(decide, run, token))
+    /* A cancel waits only for the running attempt of a compensation, and does the rest itself. */
+    const bool is_compensating = run->row.is_cancelling && token->row.undoing.is_on;
+    if (is_compensating && !wf_cancel_awaits_compensation(decide, run, token)) {
+        TRY(token_cancel(decide, run, token));
+        wf_token_freeze(token, 1, false);
+        return PAWL_OK;
+    }
+
+    if (!is_compensating && !wf_drain_awaits_step(decide, run, token))
         return wf_step_revoke(decide, run, token);
-    if (token->row.timer != 0 || token->row.awaited.attempt_timer != 0 || has_timeout(token))
+    if (token->row.timer != 0 ||
+        (!is_compensating && (token->row.awaited.attempt_timer != 0 || has_timeout(token))))
         return PAWL_OK;
     token->row.due_us = decide->context->now_us + DRAIN_US;
     return wf_timer_set(decide, run, TIMER_WAIT, token->row.due_us, &token->row.timer);
@@ -208,22 +226,25 @@ enum pawl_error wf_drain_step(struct decide *decide, struct run *run, bool *has_
     return PAWL_OK;
 }
 
+static bool cancel_awaits(const struct decide *decide, const struct run *run,
+                          const struct token *token)
+{
+    return wf_drain_awaits_step(decide, run, token) ||
+           wf_cancel_awaits_compensation(decide, run, token);
+}
+
 enum pawl_error wf_drain_and_cancel(struct decide *decide, struct run *run)
 {
     bool is_needed = false;
     TRY(wf_unfinished_cancel(decide, run));
     run->row.is_cancelling = true;
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
-        is_needed |= wf_drain_awaits_step(decide, run, token);
+        is_needed |= cancel_awaits(decide, run, token);
     if (!is_needed || !wf_undo_rule_applies(run, NULL, EV_DRAIN_STARTED))
         return cancel_finish(decide, run);
-    for (struct token *token = run->tokens; token != NULL; token = token->next) {
-        if (branch_place(&token->row) == BRANCH_JOINED || wf_drain_awaits_step(decide, run, token))
-            continue;
-        decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
-        TRY(wf_token_interrupt(decide, run, token));
-        wf_token_park(token, MOVE_RESUME); /* which it never does */
-    }
+    for (struct token *token = run->tokens; token != NULL; token = token->next)
+        if (branch_place(&token->row) != BRANCH_JOINED && !cancel_awaits(decide, run, token))
+            TRY(token_cancel(decide, run, token));
     return wf_drain_start(decide, run, run->tokens, 1, DETAIL_DRAIN_CANCEL);
 }
 
@@ -272,7 +293,7 @@ enum pawl_error wf_cancel_start(struct decide *decide, struct run *run)
         TRY(wf_limits_resume(decide, run));
 
     run->row.is_cancel_kept = false;
-    run->discarded_signal_count = (uint32_t)run->row.arrivals.count;
+    run->discarded_signal_count = run_signal_count(&run->row);
     return can_notify_function(run) ? function_notify(decide, run)
                                     : wf_drain_and_cancel(decide, run);
 }

@@ -9,6 +9,7 @@
 #include "workflow/run/decision/request.h"
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/undo.h"
+#include "workflow/run/events/backlog.h"
 #include "workflow/run/events/schedule_rows.h"
 #include "workflow/run/events/signal_ids.h"
 #include "workflow/run/events/succession.h"
@@ -171,7 +172,7 @@ enum pawl_error wf_token_interrupt(struct decide *decide, struct run *run, struc
      * quarantine it has no definition. */
     if (token->row.undoing.is_on && !run->is_terminated) {
         TRY(wf_undo_keys_renew(decide, run, token));
-        wf_undos_mark_overdue(run, token);
+        TRY(wf_undos_mark_overdue(decide, run, token));
     }
     token->row.undoing = (struct undoing){.is_on = false};
     wf_token_reset(token);
@@ -275,9 +276,15 @@ static enum pawl_error arrivals_drop(struct decide *decide, struct run *run, enu
         }
         TRY(wf_signal_drop(decide, run, i));
     }
-    if (run->failed.count == 0)
-        run->row.arrivals = (struct list){kept > 0 ? arrivals : NULL, kept};
-    return PAWL_OK;
+    if (run->failed.count > 0)
+        return PAWL_OK;
+
+    run->row.arrivals = (struct list){kept > 0 ? arrivals : NULL, kept};
+    run->arrival_capacity = 0;
+    const struct queue_selection selection = {
+        .plain = true,
+        .starting = !(keeps_initial && wf_backlog_has_mode(&run->row, SIGNAL_INITIAL))};
+    return wf_backlog_drop(decide, run->id, &run->row, selection, BACKLOG_OUTLIVED);
 }
 
 enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_status status,
@@ -294,7 +301,7 @@ enum pawl_error wf_run_close(struct decide *decide, struct run *run, enum run_st
     }
     if (status != RUN_FAULTED)
         run->failed = (struct list){NULL, 0};
-    if (run->row.arrivals.count > 0 && (status == RUN_COMPLETED || status == RUN_FAULTED))
+    if (run_signal_count(&run->row) > 0 && (status == RUN_COMPLETED || status == RUN_FAULTED))
         TRY(wf_successor_plan(decide, run, status));
     TRY(arrivals_drop(decide, run, status));
     const bool can_be_recalled =

@@ -166,6 +166,8 @@ enum pawl_error wf_drain_fire(struct decide *decide, struct run *run, struct tok
                                         .step = token->row.step,
                                         .detail = BYTES_LITERAL(DETAIL_TIMER_DRAIN)};
     TRY(wf_journal_at(decide, run, token, &event));
+    if (token->row.undoing.is_on)
+        wf_token_expire(token);
     return wf_step_revoke(decide, run, token);
 }
 

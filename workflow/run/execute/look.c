@@ -10,17 +10,21 @@
 
 #include <assert.h>
 
+#include "proto/base/array.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/run/addressing/unfit_messages.h"
 #include "workflow/run/addressing/used_events.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/sum.h"
+#include "workflow/run/events/backlog.h"
 #include "workflow/run/events/coming.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/event_ids.h"
 #include "workflow/run/events/listen.h"
 #include "workflow/run/events/reply.h"
+#include "workflow/run/events/signal_ids.h"
 #include "workflow/run/events/topics.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/paged_events/listeners.h"
@@ -34,6 +38,8 @@ enum {
     AHEAD_ROUNDS_MIN = 128,
     AHEAD_EVENTS = 64,
     AHEAD_EVENT_BYTES_MAX = 2048,
+    ADMITTED_MAX = 64, /* signals of a backlog for a function, in one decision */
+    ADMITTED_BYTES_MAX = 256 << 10,
 };
 
 /* ---- taking ---- */
@@ -199,11 +205,11 @@ static enum pawl_error arrival_add(struct decide *decide, struct run *run, uint3
                                    struct event_number number)
 {
     const size_t count = run->row.arrivals.count;
-    struct pending_event *arrivals = arena_room(decide->arena, (count + 1) * sizeof *arrivals);
-    if (arrivals == NULL)
+    struct pending_event *arrivals = run->row.arrivals.elements;
+    if (run->arrival_capacity < count)
+        run->arrival_capacity = count;
+    if (!ARENA_RESERVE(decide->arena, &arrivals, &run->arrival_capacity, count + 1))
         return PAWL_E_NO_MEMORY;
-    if (count > 0)
-        memcpy(arrivals, run->row.arrivals.elements, count * sizeof *arrivals);
     arrivals[count] = (struct pending_event){.value = value, .number = number};
     if (run->definition != NULL && run->definition->is_code)
         arrivals[count].at_us = decide->context->now_us;
@@ -218,24 +224,48 @@ static void arrival_remove(struct run *run, size_t place)
     memmove(&arrivals[place], &arrivals[place + 1], behind * sizeof *arrivals);
 }
 
+static enum pawl_error arrival_record(struct decide *decide, struct run *run, struct bytes event,
+                                      struct event_number number, const struct journal_event *sent)
+{
+    uint32_t value;
+    TRY(wf_value_receive(decide, run, event, &value));
+    TRY(arrival_add(decide, run, value, number));
+
+    struct journal_event told = told_of(EV_EVENT_RECEIVED, event, value);
+    told.by = sent->by;
+    told.session = sent->session;
+    return wf_journal(decide, run, &told);
+}
+
 /* The run has it from now on, and a task may take it later. */
 static enum pawl_error arrive(struct decide *decide, struct run *run, struct bytes event,
                               struct event_number number, const struct journal_event *sent,
                               bool *is_known_out)
 {
-    struct journal_event told;
     struct bytes key;
-    uint32_t value;
     TRY(had_find(decide, run, event, &key, is_known_out));
     if (*is_known_out)
         return PAWL_OK;
     TRY(had_note(decide, run, key));
-    TRY(wf_value_receive(decide, run, event, &value));
-    TRY(arrival_add(decide, run, value, number));
-    told = told_of(EV_EVENT_RECEIVED, event, value);
-    told.by = sent->by;
-    told.session = sent->session;
-    return wf_journal(decide, run, &told);
+    return arrival_record(decide, run, event, number, sent);
+}
+
+enum pawl_error wf_event_postpone(struct decide *decide, struct run *run, struct bytes event,
+                                  const struct journal_event *sent, bool is_starting)
+{
+    struct bytes key;
+    bool is_known;
+    TRY(had_find(decide, run, event, &key, &is_known));
+    if (is_known)
+        return PAWL_OK;
+
+    const struct waiting_signal signal = {.event = event,
+                                          .by = sent->by,
+                                          .session = sent->session,
+                                          .digest = wf_signal_digest(run, event, is_starting)};
+    TRY(had_note(decide, run, key));
+    TRY(wf_backlog_add(decide, run, signal, is_starting));
+    return wf_events_expect(decide, run);
 }
 
 enum pawl_error wf_event_receive_unbounded(struct decide *decide, struct run *run,
@@ -250,13 +280,14 @@ enum pawl_error wf_event_receive(struct decide *decide, struct run *run, struct 
                                  const struct journal_event *sent, bool *is_known_out)
 {
     TRY(wf_event_receive_unbounded(decide, run, event, sent, is_known_out));
-    if (run->row.arrivals.count <= ARRIVALS_MAX)
+    const unsigned limit =
+        decide->context->level >= LEVEL_HIGHER_LIMITS ? ARRIVALS_ADMITTED_MAX : ARRIVALS_MAX;
+    if (run->row.arrivals.count <= limit)
         return PAWL_OK;
     return wf_reject(
         decide, PAWL_E_LIMIT,
-        REASON_WITH(decide->arena, MAILBOX_FULL, named_number("limit", ARRIVALS_MAX)),
-        "the run already has %d unconsumed events, and accepts no more until it listens",
-        ARRIVALS_MAX);
+        REASON_WITH(decide->arena, MAILBOX_FULL, named_number("limit", limit)),
+        "the run already has %u unconsumed events, and accepts no more until it listens", limit);
 }
 
 static enum pawl_error event_set_aside(struct decide *decide, struct run *run, struct offer offer)
@@ -358,6 +389,8 @@ static enum pawl_error mode_apply(struct decide *decide, struct run *run,
     for (size_t i = 0; mode >= SIGNAL_STARTING && i < run->row.arrivals.count; i++)
         if (arrivals[i].mode == SIGNAL_INITIAL)
             arrivals[i].mode = SIGNAL_STARTING;
+    if (mode >= SIGNAL_STARTING && run_backlog(&run->row) != NULL)
+        run_backlog(&run->row)->is_initial = false;
     return PAWL_OK;
 }
 
@@ -398,7 +431,162 @@ enum pawl_error wf_arrival_consume(struct decide *decide, struct run *run, size_
 
     arrival_remove(run, place);
     TRY(wf_journal(decide, run, &told));
+    TRY(wf_backlog_expect(decide, run));
     return mode_apply(decide, run, &nobody, event, arrival.mode);
+}
+
+/* ---- the backlog ---- */
+
+/* Makes a signal of the backlog the newest arrival. The run has had an inherited one already if its
+ * sender has repeated it. */
+static enum pawl_error backlog_admit(struct decide *decide, struct run *run,
+                                     const struct found_signal *found, bool *is_known_out)
+{
+    const struct backlog *backlog = run_backlog(&run->row);
+    const struct waiting_signal *signal = &found->signal;
+    const bool is_starting = found->queue->is_starting;
+    const enum signal_mode mode = backlog->is_initial ? SIGNAL_INITIAL : SIGNAL_STARTING;
+    const struct journal_event sent = {.by = signal->by, .session = signal->session};
+    const bool is_inherited = signal->index <= backlog->inherited_index;
+    TRY(wf_backlog_remove(decide, run, found));
+
+    if (run->event_count > 0) /* a replay takes one input from a record */
+        TRY(wf_run_tell(decide, run));
+    *is_known_out = false;
+    TRY(is_inherited ? arrive(decide, run, signal->event, found->number, &sent, is_known_out)
+                     : arrival_record(decide, run, signal->event, found->number, &sent));
+    if (*is_known_out)
+        return PAWL_OK;
+
+    if (is_starting)
+        wf_signal_mark(run, signal->event, mode);
+    if (run->definition->is_code)
+        ((struct pending_event *)run->row.arrivals.elements)[run->row.arrivals.count - 1].at_us =
+            signal->at_us;
+    return PAWL_OK;
+}
+
+/* Like event_offer, but no task gets the event. */
+static enum pawl_error reception_foresee(struct decide *decide, struct run *run,
+                                         const struct listeners *listeners, struct offer offer,
+                                         struct reception *reception_out)
+{
+    *reception_out = (struct reception){.verdict = FILTER_DECLINED};
+    for (size_t i = 0; i < listeners->count; i++) {
+        const struct listener *listener = &listeners->all[i];
+        if (!listener->is_waiting || !is_eligible(run, listener, offer))
+            continue;
+
+        decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
+        for (uint32_t k = 0; k < listener->listening.filters.count; k++) {
+            struct listening listening = listener->listening;
+            enum filter_verdict verdict;
+            TRY(wf_filter_take(decide, run, listener->token, listener->frame, &listening, k,
+                               offer.event, &verdict));
+            if (verdict > reception_out->verdict)
+                *reception_out = (struct reception){verdict, wf_run_task(run, listener->frame)};
+        }
+    }
+    return PAWL_OK;
+}
+
+/* `has_left_out`: the signal has left the backlog, which this decision then cannot search again. */
+static enum pawl_error backlog_take(struct decide *decide, struct run *run,
+                                    const struct listeners *listeners,
+                                    const struct found_signal *found, bool *has_left_out)
+{
+    const struct offer offer = {.event = found->signal.event, .number = found->number};
+    struct reception reception;
+    TRY(reception_foresee(decide, run, listeners, offer, &reception));
+    run_backlog(&run->row)->declined = found->signal.position;
+    *has_left_out = reception.verdict == FILTER_MATCHED;
+    if (reception.verdict == FILTER_UNFIT)
+        return wf_unfit_signal_list(decide, run, reception.task, offer.event);
+    if (!*has_left_out)
+        return PAWL_OK;
+
+    bool is_known;
+    TRY(backlog_admit(decide, run, found, &is_known));
+    if (is_known)
+        return PAWL_OK;
+    TRY(wf_run_tell(decide, run));
+    return arrival_take(decide, run, listeners, run->row.arrivals.count - 1, &(bool){false});
+}
+
+/* Finds whether the header has a signal for the function that is older than `number`. */
+static enum pawl_error has_awaited(struct decide *decide, struct run *run,
+                                   struct event_number number, bool *has_awaited_out)
+{
+    const struct pending_event *arrivals = run->row.arrivals.elements;
+    enum pawl_error result = PAWL_OK;
+    *has_awaited_out = false;
+    for (size_t i = 0; i < run->row.arrivals.count && !*has_awaited_out; i++) {
+        struct bytes event;
+        const enum pawl_error error = wf_value_get(decide, run, arrivals[i].value, &event);
+        if (error == PAWL_E_NOT_LOADED) { /* ask for the others too, so that they load together */
+            result = error;
+            continue;
+        }
+        TRY(error);
+        *has_awaited_out = event_number_is_before(arrivals[i].number, number) &&
+                           code_awaits_signal(run_code(&run->row), event);
+    }
+    return result;
+}
+
+/* Moves the newest arrival to its place in the order of their numbers. */
+static void newest_sort(struct run *run)
+{
+    struct pending_event *arrivals = run->row.arrivals.elements;
+    size_t at = run->row.arrivals.count - 1;
+    const struct pending_event newest = arrivals[at];
+    for (; at > 0 && event_number_is_before(newest.number, arrivals[at - 1].number); at--)
+        arrivals[at] = arrivals[at - 1];
+    arrivals[at] = newest;
+}
+
+/* Admits signals for the function's next turn, unless it has some. A full header still admits one,
+ * but only of a type that it does not have, so it stays below ARRIVALS_ADMITTED_MAX. */
+static enum pawl_error function_supply(struct decide *decide, struct run *run)
+{
+    const struct event_number first = wf_backlog_awaited(run);
+    bool is_supplied = first.index == EVENT_NOWHERE.index;
+    if (!is_supplied)
+        TRY(has_awaited(decide, run, first, &is_supplied));
+    if (is_supplied)
+        return PAWL_OK;
+
+    for (size_t count = 1, bytes = 0; !is_supplied; count++) {
+        struct found_signal found;
+        bool is_known;
+        TRY(wf_backlog_find_awaited(decide, run, &found));
+        if (found.queue == NULL)
+            break;
+
+        TRY(backlog_admit(decide, run, &found, &is_known));
+        if (!is_known)
+            newest_sort(run);
+        bytes += found.signal.event.size;
+        is_supplied = count == ADMITTED_MAX || bytes >= ADMITTED_BYTES_MAX ||
+                      run->row.arrivals.count >= ARRIVALS_MAX + ADMITTED_MAX;
+    }
+    return wf_advance(decide, run);
+}
+
+/* No waiting listen wants any of these signals. */
+static enum pawl_error rest_admit(struct decide *decide, struct run *run)
+{
+    for (bool has_admitted = false;; has_admitted = true) {
+        struct found_signal found;
+        bool is_known;
+        TRY(wf_backlog_find_rest(decide, run, &found));
+        if (found.queue == NULL)
+            return has_admitted ? wf_advance(decide, run) : function_supply(decide, run);
+
+        TRY(backlog_admit(decide, run, &found, &is_known));
+        if (!is_known)
+            newest_sort(run);
+    }
 }
 
 /* ---- looking ---- */
@@ -475,15 +663,26 @@ enum pawl_error wf_events_look(struct decide *decide, struct run *run)
     TRY(questions_follow(decide, run, &listeners, &is_behind));
     if (is_behind)
         return wf_look_later(decide, run);
-    if (run->row.arrivals.count > 0)
+    if (run_signal_count(&run->row) > 0)
         TRY(wf_event_next(decide, run->row.namespace_name, &next));
     for (int i = 0; i < LOOKS_MAX && !is_taken && !wf_is_spent(decide); i++) {
         bool has_had = false;
         TRY(wf_coming_find(decide, run, &listeners, seen, next, &coming));
+
+        struct found_signal waiting;
+        TRY(wf_backlog_find_unseen(decide, run, &listeners, &waiting));
+        if (waiting.queue != NULL && event_number_is_before(waiting.number, coming.number) &&
+            event_number_is_before(waiting.number, next)) {
+            TRY(backlog_take(decide, run, &listeners, &waiting, &is_taken));
+            continue;
+        }
+
         if (event_number_is_before(last, coming.number)) /* its listeners may be paged out */
             break;
         if (coming.number.index == EVENT_NOWHERE.index) {
             TRY(seen_note(decide, run, &listeners, seen, had_count));
+            if (waiting.queue == NULL) /* listens come first */
+                TRY(rest_admit(decide, run));
             return next.index == EVENT_NOWHERE.index ? PAWL_OK : wf_events_expect(decide, run);
         }
         const enum pawl_error error =
@@ -505,13 +704,14 @@ enum pawl_error wf_events_look(struct decide *decide, struct run *run)
 
 /* The listeners have nothing to look at before the newest arrival. */
 static enum pawl_error turn_check(struct decide *decide, const struct run *run,
-                                  const struct listeners *listeners)
+                                  const struct listeners *listeners, bool is_behind_backlog)
 {
     const struct pending_event *arrivals = run->row.arrivals.elements;
     struct coming coming;
     TRY(wf_coming_find(decide, run, listeners, (struct event_number){0, 0}, EVENT_NOWHERE,
                        &coming));
     bool is_early =
+        is_behind_backlog ||
         event_number_is_before(coming.number, arrivals[run->row.arrivals.count - 1].number);
     for (size_t i = 0; i < listeners->count; i++)
         is_early |= listeners->all[i].listening.is_behind;
@@ -531,7 +731,8 @@ enum pawl_error wf_event_offer_now(struct decide *decide, struct run *run,
     for (size_t i = 0; i < listeners.count; i++)
         if (listeners.all[i].token == token && listeners.all[i].is_waiting)
             meant = (struct listeners){.all = &listeners.all[i], .count = 1};
-    TRY(turn_check(decide, run, token != NULL ? &meant : &listeners));
+    TRY(turn_check(decide, run, token != NULL ? &meant : &listeners,
+                   wf_backlog_is_unseen(run, &listeners)));
     TRY(wf_run_tell(decide, run)); /* a replay takes one input from a record */
     TRY(arrival_take(decide, run, &listeners, run->row.arrivals.count - 1, &is_taken));
     /* Otherwise the event would stay with the run, and answer a later task. */

@@ -20,6 +20,10 @@ MUST_USE enum pawl_error wf_event_receive_unbounded(struct decide *decide, struc
                                                     struct bytes event,
                                                     const struct journal_event *sent,
                                                     bool *is_known_out);
+/* Puts a signal into the backlog instead (events/backlog.h), which must have room. */
+MUST_USE enum pawl_error wf_event_postpone(struct decide *decide, struct run *run,
+                                           struct bytes event, const struct journal_event *sent,
+                                           bool is_starting);
 /* Offers the event that the run has just received to its tasks in this decision, so that nothing
  * can come between. `token` is the one that the sender means, or NULL. Returns PAWL_E_CONFLICT if
  * that token does not take the event, and PAWL_E_BUSY if an earlier event has to be taken first. */

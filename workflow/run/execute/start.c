@@ -4,6 +4,7 @@
 #include "proto/base/utf8.h"
 #include "proto/messages/peer_messages.h"
 #include "proto/messages/traceparent.h"
+#include "proto/names/workflow_id.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/version.h"
@@ -22,6 +23,7 @@
 #include "workflow/run/eval/evaluate.h"
 #include "workflow/run/eval/priority.h"
 #include "workflow/run/eval/starter.h"
+#include "workflow/run/events/backlog.h"
 #include "workflow/run/events/signal_ids.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/ending.h"
@@ -86,10 +88,13 @@ static enum pawl_error start_check(struct decide *decide)
     struct pawl_diag *diag = &decide->decision->diag;
     if (start->definition.size == 0)
         return diag_fail(diag, PAWL_E_INVALID, "the start names no definition");
-    if (!is_name(start->definition) || !is_name(start->namespace_name) ||
-        !is_name(start->version) || !is_name(start->workflow_id))
+    if (!is_name(start->definition) || !is_name(start->namespace_name) || !is_name(start->version))
         return diag_fail(diag, PAWL_E_INVALID, "a name has at most %d bytes of text",
                          NAME_BYTES_MAX);
+    if (start->workflow_id.size > 0 &&
+        !workflow_id_is_valid(start->workflow_id, decide->context->level))
+        return diag_fail(diag, PAWL_E_INVALID, "a workflow ID has at most %u bytes of text",
+                         workflow_id_bytes_max(decide->context->level));
     if (start->on_conflict > ON_CONFLICT_QUEUE || start->on_reuse > ON_REUSE_REJECT)
         return diag_fail(diag, PAWL_E_INVALID, "the start has an unknown policy");
     if (start->on_conflict == ON_CONFLICT_QUEUE)
@@ -304,7 +309,7 @@ static enum pawl_error before_resolve(struct decide *decide, struct target *targ
 static enum pawl_error keeper_find(struct decide *decide, struct target *target)
 {
     struct kept_id kept;
-    if (start_of(decide)->on_conflict != ON_CONFLICT_QUEUE || target->is_queued)
+    if (target->is_queued || start_of(decide)->workflow_id.size == 0)
         return PAWL_OK;
 
     TRY(wf_kept_id_get(&decide->changes, target->namespace_name, target->workflow_id, &kept));
@@ -365,7 +370,7 @@ static enum pawl_error before_find(struct decide *decide, struct target *target)
     TRY(error);
     TRY(find_run(&decide->changes, run, &before));
     target->before = run;
-    target->may_inherit = before.status == RUN_FAULTED && before.arrivals.count > 0;
+    target->may_inherit = before.status == RUN_FAULTED && run_signal_count(&before) > 0;
     target->before_status = before.status;
     return PAWL_OK;
 }
@@ -476,6 +481,14 @@ enum pawl_error wf_run_enter(struct decide *decide, struct run *run)
     return PAWL_OK;
 }
 
+enum pawl_error wf_run_await_id(struct decide *decide, struct run *run)
+{
+    struct target target = {.namespace_name = run->row.namespace_name,
+                            .workflow_id = run->row.workflow_id};
+    TRY(keeper_find(decide, &target));
+    return id128_is_none(target.keeper) ? PAWL_OK : wf_id_queue_follow(decide, run, target.keeper);
+}
+
 enum pawl_error wf_initial_signal_give(struct decide *decide, struct run *run, struct bytes event,
                                        const struct journal_event *sent)
 {
@@ -503,7 +516,14 @@ enum pawl_error wf_initial_signals_inherit(struct decide *decide, struct id128 f
         TRY(wf_value_get(decide, &failed, arrivals[i].value, &event));
         TRY(wf_initial_signal_give(decide, run, event, NULL));
     }
-    if (kept == failed.row.arrivals.count)
+
+    struct backlog *backlog = NULL;
+    if (wf_backlog_has_mode(&failed.row, SIGNAL_INITIAL))
+        TRY(wf_backlog_split(decide, &failed.row, (struct queue_selection){.starting = true},
+                             &backlog));
+    wf_backlog_inherit(decide, run, backlog);
+    TRY(wf_backlog_expect(decide, run));
+    if (kept == failed.row.arrivals.count && backlog == NULL)
         return PAWL_OK;
     failed.row.arrivals.count = kept;
     return wf_run_finish(decide, &failed);

@@ -10,6 +10,8 @@
 MUST_USE enum pawl_error wf_run_new(struct decide *decide, struct run *run_out);
 /* It has its input, and the workflow itself is about to begin. */
 MUST_USE enum pawl_error wf_run_enter(struct decide *decide, struct run *run);
+/* Queues a run that has just been entered, if revoked steps of an earlier one keep its ID. */
+MUST_USE enum pawl_error wf_run_await_id(struct decide *decide, struct run *run);
 /* Creates and enters the run that follows one that has just finished, at the end of the ID's queue
  * if it has one. No quota or policy rejects it. */
 MUST_USE enum pawl_error wf_run_succeed(struct decide *decide, const struct succession *succession,

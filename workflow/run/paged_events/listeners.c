@@ -1,5 +1,6 @@
 #include "workflow/run/paged_events/listeners.h"
 
+#include "workflow/rows/overflow/backlog.h"
 #include "workflow/run/events/coming.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/topics.h"
@@ -196,6 +197,8 @@ static enum pawl_error first_find(struct decide *decide, struct run *run, struct
 enum pawl_error wf_events_expect(struct decide *decide, struct run *run)
 {
     struct candidate first;
+    if (run_backlog(&run->row) != NULL && paged_count(&run->row, PAGED_LISTENERS) > 0)
+        return wf_look_later(decide, run);
     TRY(first_find(decide, run, &first));
     return first.number.index != EVENT_NOWHERE.index ? wf_look_later(decide, run)
                                                      : wf_coming_expect(decide, run);
@@ -205,6 +208,8 @@ enum pawl_error wf_page_in_listeners(struct decide *decide, struct run *run,
                                      struct event_number *number_out)
 {
     struct candidate first;
+    if (run_backlog(&run->row) != NULL && paged_count(&run->row, PAGED_LISTENERS) > 0)
+        TRY(wf_page_in_all(decide, run)); /* a backlog is offered to all listens together */
     TRY(first_find(decide, run, &first));
     *number_out = first.number;
     if (first.number.index == EVENT_NOWHERE.index)

@@ -24,6 +24,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/item.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 
 /* Selects the compensations that one visit of a branch, or one item, has stored. */
 struct abandoned {
@@ -220,6 +221,12 @@ static enum pawl_error work_list(struct decide *decide, struct run *run,
 
 enum pawl_error wf_abandoned_list(struct decide *decide, struct run *run, struct token *token)
 {
+    for (const struct abandoned *each = token->abandoned; each != NULL; each = each->next)
+        TRY(wf_undos_merge(decide, run,
+                           (struct undo_filter){.mark = each->mark,
+                                                .tasks = {each->scope->index, each->scope->last},
+                                                .item = each->item}));
+
     enum pawl_error result = PAWL_OK;
     for (size_t i = 0; i < run->undo_count && token->abandoned != NULL; i++) {
         if (!is_abandoned(token, &run->undos[i]))

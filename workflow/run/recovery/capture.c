@@ -9,6 +9,7 @@
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/recovery/evidence.h"
 #include "workflow/run/state/visit.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 #include "workflow/run/warnings/watch.h"
 
 #define INCIDENT_LIMIT     "compensation-limit"
@@ -69,7 +70,7 @@ static size_t reserved_count(const struct run *run, const struct token *own)
     }
 
     /* The children of a function must leave room for its steps. If all of them store compensations,
-     * the run exceeds its limit by 512 at most, which one decision can still delete. */
+     * the run exceeds its limit by 512 at most. */
     return count + (run_has_rules_2(&run->row) ? child_count / 2 : child_count);
 }
 
@@ -78,17 +79,19 @@ static enum pawl_error room_check(struct decide *decide, struct run *run, const 
                                   struct bytes *detail_out)
 {
     const struct task *task = wf_run_task(run, wf_token_top(token));
-    const size_t limit =
-        UNDOS_PENDING_MAX + (run->row.past_versions.count > 0 ? UNDOS_MIGRATED_EXTRA : 0u);
+
+    /* A replay comes here only if its history has an incident, which may be of the older limit. */
+    const size_t limit = (run->reliving != NULL ? UNDOS_PENDING_MAX : wf_undo_limit(decide)) +
+                         (run->row.past_versions.count > 0 ? UNDOS_MIGRATED_EXTRA : 0u);
     bool is_replacing = false;
 
     /* The operations that are paged out are counted exactly only near the limit. */
     const size_t paged_max = paged_count(&run->row, PAGED_OPEN + CODE_STEP) +
                              (paged_count(&run->row, PAGED_OPEN + CODE_CHILD) + 1) / 2;
-    if (run->undo_count + reserved_count(run, token) + paged_max < limit)
+    if (wf_undo_total(run) + reserved_count(run, token) + paged_max < limit)
         return PAWL_OK;
     TRY(wf_page_in_all(decide, run));
-    if (run->undo_count + reserved_count(run, token) < limit)
+    if (wf_undo_total(run) + reserved_count(run, token) < limit)
         return PAWL_OK;
     if (task->compensation != NULL)
         TRY(wf_undo_is_stored(decide, run, token, &is_replacing));
@@ -149,10 +152,11 @@ enum pawl_error wf_capture_prepare(struct decide *decide, struct run *run, struc
 /* ---- after the task ---- */
 
 /* `number_out` is 0 if the compensation has arguments, or a fork has left it to the original. */
-static enum pawl_error incomplete_find(struct decide *decide, const struct run *run,
+static enum pawl_error incomplete_find(struct decide *decide, struct run *run,
                                        const struct token *token, uint32_t *number_out,
                                        struct undo_row *undo_out)
 {
+    TRY(wf_undos_merge_call(decide, run, token));
     *number_out = wf_undo_of_call(run, token);
     if (*number_out == 0)
         return PAWL_OK;
@@ -202,6 +206,7 @@ enum pawl_error wf_capture_provisionally(struct decide *decide, struct run *run,
 enum pawl_error wf_capture_revise(struct decide *decide, struct run *run, struct token *token,
                                   struct bytes output)
 {
+    TRY(wf_undos_merge_call(decide, run, token));
     const uint32_t number = wf_undo_of_call(run, token);
     struct undo_row undo = {.is_provisional = false};
     if (number != 0)

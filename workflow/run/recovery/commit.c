@@ -12,6 +12,7 @@
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/outcome.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 
 uint32_t wf_scope_mark(const struct token *token, const struct task *task)
 {
@@ -63,6 +64,16 @@ static bool is_being_reversed(const struct run *run, const struct pending_undo *
     return false;
 }
 
+static struct undo_filter covered_filter(const struct run *run, const struct pending_undo *commit)
+{
+    struct task *const *tasks = run->definition->tasks;
+    const struct task *scope = tasks[tasks[commit->task]->scope];
+    if (wf_undo_commits_workflow(run->definition, commit))
+        return (struct undo_filter){};
+    return (struct undo_filter){
+        .mark = commit->commit_mark, .tasks = {scope->index, scope->last}, .item = commit->item};
+}
+
 /* `commit` is a copy, because a stored one discards itself. `items` are its loop indices. */
 static enum pawl_error commit_apply(struct decide *decide, struct run *run,
                                     struct pending_undo commit, struct bytes items,
@@ -71,6 +82,8 @@ static enum pawl_error commit_apply(struct decide *decide, struct run *run,
     const bool commits_workflow = wf_undo_commits_workflow(run->definition, &commit);
     assert(commits_workflow || run->definition->tasks[commit.task]->is_committing_step);
 
+    struct discards discards = {};
+    TRY(wf_undos_merge(decide, run, covered_filter(run, &commit)));
     wf_passed_commit_note(decide, run, &commit, commits_workflow);
     *count_out = 0;
     for (size_t i = run->undo_count; i-- > 0;) {
@@ -82,8 +95,10 @@ static enum pawl_error commit_apply(struct decide *decide, struct run *run,
 
         *count_out += !pending->is_commit;
         TRY(wf_operation_keep(decide, run, pending));
-        TRY(wf_undo_drop(decide, run, pending->number));
+        if (!wf_undo_is_running(run, pending->number))
+            TRY(wf_discard(decide, run, pending->number, &discards));
     }
+    TRY(wf_discards_finish(decide, run, &discards));
 
     if (!commits_workflow)
         TRY(wf_narrow_commit_note(decide, run, commit.task, items));
@@ -254,12 +269,20 @@ enum pawl_error wf_commits_confirm(struct decide *decide, struct run *run)
         if (!pending.is_commit || pending.is_unknown)
             continue;
 
-        const size_t count_before = run->undo_count;
         struct undo_row undo;
         TRY(wf_undo_get(decide, run, pending.number, &undo));
         TRY(commit_apply(decide, run, pending, undo.items, &(uint32_t){0}));
-        i -= count_before - run->undo_count; /* it covers nothing that is newer */
+        for (i = run->undo_count; i > 0 && run->undos[i - 1].number > pending.number;)
+            i--; /* the list has changed, but not behind it */
     }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_commits_merge(struct decide *decide, struct run *run)
+{
+    for (uint32_t i = 0; run->row.undo_pages.count > 0 && i < run->definition->task_count; i++)
+        if (run->definition->tasks[i]->commits_workflow && run->definition->tasks[i]->awaits_child)
+            TRY(wf_undos_merge(decide, run, (struct undo_filter){.tasks = {i, i}}));
     return PAWL_OK;
 }
 
@@ -285,12 +308,39 @@ static uint32_t stored_mark(const struct run *run, uint32_t number)
     return 0;
 }
 
+/* Merges the pages with steps to mark, and those with children up to the first sibling. */
+static enum pawl_error unmarked_merge(struct decide *decide, struct run *run,
+                                      struct bytes child_type, uint32_t mark)
+{
+    const struct undo_filter children = {
+        .until = mark, .unmarked_tasks = {CODE_CHILD, CODE_CHILD}, .is_newest = true};
+    TRY(wf_undos_merge(
+        decide, run,
+        (struct undo_filter){.until = mark, .unmarked_tasks = {CODE_CHILD + 1, UINT32_MAX}}));
+
+    for (const struct undo_page *page; (page = undo_page_find(&run->row, &children)) != NULL;) {
+        for (size_t i = run->undo_count; i-- > 0 && run->undos[i].number > page->numbers.max;) {
+            const struct pending_undo *each = &run->undos[i];
+            struct undo_row undo;
+            if (each->number > mark || each->task != CODE_CHILD || each->precedes_commit)
+                continue;
+            TRY(wf_undo_get(decide, run, each->number, &undo));
+            if (bytes_equal(undo.type, child_type))
+                return PAWL_OK;
+        }
+        TRY(wf_undos_merge(decide, run, children));
+    }
+    return PAWL_OK;
+}
+
 /* An earlier child of the same type is a sibling in a loop or a fan-out. No child before it is
  * looked at, so that a report reads few rows however wide the fan-out is. */
 static enum pawl_error function_work_mark(struct decide *decide, struct run *run,
                                           struct bytes child_type, uint32_t mark)
 {
     bool has_sibling = false;
+    if (mark != 0)
+        TRY(unmarked_merge(decide, run, child_type, mark));
     for (size_t i = run->undo_count; i-- > 0;) {
         struct pending_undo *each = &run->undos[i];
         if (each->number > mark || each->is_commit || each->precedes_commit)

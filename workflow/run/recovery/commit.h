@@ -79,5 +79,8 @@ MUST_USE enum pawl_error wf_child_commit_note(struct decide *decide, struct run 
 /* The same for the child whose compensation has this number. */
 MUST_USE enum pawl_error wf_compensated_child_commit_note(struct decide *decide, struct run *run,
                                                           uint32_t number);
+/* Merges the page that may have the compensation of a child whose call commits the workflow. Only
+ * the definition says so, and it is therefore the only commit that can be in a page. */
+MUST_USE enum pawl_error wf_commits_merge(struct decide *decide, struct run *run);
 
 #endif

@@ -372,6 +372,7 @@ enum pawl_error wf_functions_interrupt(struct decide *decide, struct run *run,
     while ((call.frame_count = wf_compensated_frames(run, &call)) > kept) {
         const struct pending_undo *pending;
         struct undo_row undo;
+        TRY(wf_undos_merge_call(decide, run, &call));
         if (wf_token_top(&call)->has_completed_step &&
             !wf_run_task(run, wf_token_top(&call))->compensation->is_explicit &&
             wf_undo_of_call(run, &call) == 0) {
@@ -436,9 +437,11 @@ enum pawl_error wf_effects_abandon(struct decide *decide, struct run *run,
 {
     if (!wf_effects_are_kept(run) || WF_MUTANT(COMPENSATION_CUT))
         return PAWL_OK;
+    TRY(wf_undos_merge_scope(decide, run, token, &token->row.undoing, false));
     if (run->definition == NULL)
         return quarantined_abandon(decide, run, token);
 
+    enum pawl_error result = PAWL_OK;
     for (const struct pending_undo *each = run->undos; each < run->undos + run->undo_count;
          each++) {
         if (each->is_unknown || !wf_undo_is_inside(run, token, &token->row.undoing, each))
@@ -446,11 +449,17 @@ enum pawl_error wf_effects_abandon(struct decide *decide, struct run *run,
         const struct task *task = run->definition->tasks[each->task];
         struct undo_row undo = {
             .task = task->index, .pointer = task->pointer, .visit = each->visit};
-        TRY(task->is_operation ? wf_undo_get(decide, run, each->number, &undo)
-                               : wf_name_get(decide, run, task, &undo.name));
+        const enum pawl_error error = task->is_operation
+                                          ? wf_undo_get(decide, run, each->number, &undo)
+                                          : wf_name_get(decide, run, task, &undo.name);
+        if (error == PAWL_E_NOT_LOADED) { /* ask for the others too, so that they load together */
+            result = error;
+            continue;
+        }
+        TRY(error);
         TRY(interrupted_add(decide, run, &undo, task->is_operation ? undo.type : task->call_type));
     }
-    return PAWL_OK;
+    return result;
 }
 
 enum pawl_error wf_effect_settle(struct decide *decide, struct run *run, const struct token *token,

@@ -29,6 +29,7 @@
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 
 /* How much a report tells an operator. */
 enum weight { WEIGHT_ABSENT, WEIGHT_HINT, WEIGHT_EFFECT, WEIGHT_RESULT };
@@ -111,6 +112,8 @@ static enum pawl_error is_overtaken(struct decide *decide, struct run *run,
                                     const struct unknown_step *entry, bool *is_overtaken_out)
 {
     *is_overtaken_out = entry->is_compensated;
+    if (entry->covered_by.size > 0)
+        TRY(wf_undos_merge(decide, run, (struct undo_filter){}));
     for (size_t i = 0; i < run->undo_count && entry->covered_by.size > 0; i++) {
         if (!may_be_dispatched(run, &run->undos[i]))
             continue;

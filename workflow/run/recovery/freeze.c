@@ -17,6 +17,7 @@
 
 #include <assert.h>
 
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
 #include "workflow/rows/mutant.h"
 #include "workflow/run/decision/journal.h"
@@ -35,6 +36,32 @@ bool wf_drain_awaits_step(const struct decide *decide, const struct run *run,
            !wf_attempt_is_unseen(decide, step) &&
            (wf_compensated_frames(run, token) > 0 || wf_step_commits(run, step)) &&
            !WF_MUTANT(SCOPE_NOT_DRAINED);
+}
+
+/* A replay follows the history, which may be older than the rule. Later records do not count,
+ * because only the drain gives the step a timer. */
+static bool was_revoked(const struct run *run, const struct token *token)
+{
+    const struct list *list = &run->reliving->record->events;
+    const struct journal_event *events = list->elements;
+    for (size_t i = 0; i < list->count && token->row.timer == 0; i++)
+        if (events[i].kind == EV_STEP_ABANDONED && events[i].step == token->row.step)
+            return true;
+    return false;
+}
+
+/* A function waits before its drain starts (tasks/code/code.c). A child is only asked again. */
+bool wf_cancel_awaits_compensation(const struct decide *decide, const struct run *run,
+                                   const struct token *token)
+{
+    const struct step_row *step = &token->row.awaited;
+    if (!step->is_undo || step->is_child || step_state_of(step) != STEP_OUT ||
+        !branch_compensation_is_awaited(&token->row) || wf_attempt_is_unseen(decide, step) ||
+        run->definition->is_code || WF_MUTANT(COMPENSATION_CUT))
+        return false;
+
+    return run->reliving != NULL ? !was_revoked(run, token)
+                                 : decide->context->level >= LEVEL_AWAITED_STOPS;
 }
 
 /* Returns whether the token's compensation continues although the task at scope `expired` has timed
@@ -133,6 +160,6 @@ uint32_t wf_draining_count(const struct run *run)
 {
     uint32_t count = 0;
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
-        count += token_row_is_draining(&token->row);
+        count += run_row_drains(&run->row, &token->row);
     return count;
 }

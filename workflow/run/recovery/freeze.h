@@ -18,6 +18,9 @@ static inline bool wf_is_in_scope(const struct token *other, const struct token 
 /* Returns whether a drain waits for the token's step. */
 bool wf_drain_awaits_step(const struct decide *decide, const struct run *run,
                           const struct token *token);
+/* Returns whether the drain of a cancel waits for the attempt of the token's compensation. */
+bool wf_cancel_awaits_compensation(const struct decide *decide, const struct run *run,
+                                   const struct token *token);
 /* Returns whether the token's scope has anything to wait for. `expired` is the scope of a timeout
  * that has just fired, or 0. */
 bool wf_drain_is_needed(const struct decide *decide, const struct run *run,

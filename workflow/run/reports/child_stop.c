@@ -9,6 +9,7 @@
 #include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/retention.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 
 /* A child that has never started has left nothing. Nobody knows that of a deleted one. */
 static enum pawl_error missing_judge(struct decide *decide, struct stopped_child *stop)
@@ -57,6 +58,7 @@ static bool is_still_wanted(const struct run *run, struct id128 child)
 static enum pawl_error child_judge(struct decide *decide, struct run *run, struct id128 id,
                                    const struct run_row *child, struct stopped_child *stop)
 {
+    TRY(wf_undos_merge_child(decide, run, stop->child));
     const uint32_t number = wf_undo_of_child(run, stop->child);
     bool has_work = child->undos.count > 0;
     if (!has_work)

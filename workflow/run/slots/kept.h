@@ -4,7 +4,7 @@
  * 1. A run has a row while anything keeps its places: a revoked step (throttle/revoked.h), a child
  *    that has such a row, or the errand that is about to terminate a child. The row counts those.
  * 2. When the run closes, its slot passes from its header to that row. The lanes notice nothing.
- * 3. A workflow ID has a row while one of its runs has. Only queued starts wait for it.
+ * 3. A workflow ID has a row while one of its runs has. A start with that ID waits for it.
  * 4. These rows are in TABLE_TURN, under keys that begin with a NUL, as no namespace does.
  */
 #ifndef PAWL_WORKFLOW_RUN_SLOTS_KEPT_H

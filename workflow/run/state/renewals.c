@@ -3,6 +3,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 
 enum { CHUNK_RENEWALS = 96 }; /* more than VALUE_REPEATED_BYTES_MAX, like any retained value */
 
@@ -148,6 +149,8 @@ enum pawl_error wf_renewals_archive(struct decide *decide, struct run *run, cons
     if (kept == NULL || idle == NULL)
         return PAWL_E_NO_MEMORY;
     for (const struct undo_scope *scope = scopes; scope < scopes + count; scope++) {
+        if (scope->item.size > 0)
+            TRY(wf_undos_merge(decide, run, (struct undo_filter){.item = scope->item}));
         const bool is_of_loop = scope->task == 0 || /* a migration has removed its task */
                                 (scope->task >= loop->index && scope->task <= loop->last);
         if (idle_count < CHUNK_RENEWALS && is_of_loop && scope->item.size > parent.size &&

@@ -2,13 +2,14 @@
 
 #include "proto/value/counted.h"
 #include "workflow/rows/derived/attention.h"
+#include "workflow/rows/overflow/backlog.h"
 
 struct owed_work wf_owed_work(const struct run_row *row)
 {
     struct owed_work owed = {.counts[OWED_OUTCOMES] = run_unhandled_outcomes(row)};
     if (row->status == RUN_FAULTED) {
         owed.counts[OWED_COMPENSATIONS] = run_owed_compensations(row);
-        owed.counts[OWED_SIGNALS] = id128_is_none(row->heir) ? (uint32_t)row->arrivals.count : 0;
+        owed.counts[OWED_SIGNALS] = id128_is_none(row->heir) ? run_signal_count(row) : 0;
     }
     for (size_t i = 0; i < OWED_KINDS; i++)
         owed.has_any |= owed.counts[i] > 0;

@@ -45,7 +45,7 @@ enum pawl_error wf_child_overdue_us(const struct changes *rows, struct id128 par
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }
 
-static bool lacks_renewal(const struct decide *decide)
+static bool lacks_renewal(const struct decide *decide, const struct run *run)
 {
     const struct command *command = decide->command;
     if (command->kind != CMD_CONTROL || decide->context->level < LEVEL_OVERDUE_RUNS)
@@ -54,8 +54,10 @@ static bool lacks_renewal(const struct decide *decide)
         return false;
 
     const uint8_t act = command->control.act;
-    return (act == CONTROL_RETRY || act == CONTROL_SKIP || act == CONTROL_MOVE) &&
-           !command->control.continues_overdue;
+    const bool continues = act == CONTROL_SETTLE
+                               ? run->is_reopened || run->has_resolved
+                               : act == CONTROL_RETRY || act == CONTROL_SKIP || act == CONTROL_MOVE;
+    return continues && !command->control.continues_overdue;
 }
 
 static enum pawl_error time_check(struct decide *decide, uint64_t overdue_us, bool is_child)
@@ -63,25 +65,28 @@ static enum pawl_error time_check(struct decide *decide, uint64_t overdue_us, bo
     if (overdue_us == 0 || overdue_us > decide->context->now_us)
         return PAWL_OK;
 
+    const bool is_settlement = decide->command->control.act == CONTROL_SETTLE;
     char at[25];
     time_format(overdue_us, at);
-    return wf_reject(decide, PAWL_E_CONFLICT,
-                     REASON_WITH(decide->arena, DEADLINE_PASSED, named_string("at", at),
-                                 named_flag("isChild", is_child)),
-                     "the deadline of %s passed at %s; nothing was changed; if the remaining work "
-                     "is still wanted, renew the deadline, and otherwise cancel the run",
-                     is_child ? "its child workflow" : "the workflow", at);
+    return wf_reject(
+        decide, PAWL_E_CONFLICT,
+        REASON_WITH(decide->arena, DEADLINE_PASSED, named_string("at", at),
+                    named_flag("isChild", is_child)),
+        "the deadline of %s passed at %s; nothing was changed; if the remaining work "
+        "is still wanted, renew the deadline, and otherwise cancel the run%s",
+        is_child ? "its child workflow" : "the workflow", at,
+        is_settlement ? "; a step can be settled without its result, or after the cancel" : "");
 }
 
-enum pawl_error wf_overdue_check(struct decide *decide, uint64_t overdue_us)
+enum pawl_error wf_overdue_check(struct decide *decide, const struct run *run, uint64_t overdue_us)
 {
-    return lacks_renewal(decide) ? time_check(decide, overdue_us, false) : PAWL_OK;
+    return lacks_renewal(decide, run) ? time_check(decide, overdue_us, false) : PAWL_OK;
 }
 
 enum pawl_error wf_child_overdue_check(struct decide *decide, const struct run *run,
                                        const struct step_row *step)
 {
-    if (run->reliving != nullptr || !lacks_renewal(decide))
+    if (run->reliving != nullptr || !lacks_renewal(decide, run))
         return PAWL_OK;
 
     uint64_t overdue_us;

@@ -32,6 +32,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/paging/page_in.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 #include "workflow/tasks/code/lanes.h"
 #include "workflow/tasks/code/queue.h"
 #include "workflow/tasks/code/tasks.h"
@@ -128,7 +129,8 @@ static struct tally tally_of(const struct run *run)
 
 /* ---- opening lanes ---- */
 
-static bool has_room(struct run *run, const struct tally *tally, enum queue_kind kind)
+static bool has_room(const struct decide *decide, struct run *run, const struct tally *tally,
+                     enum queue_kind kind)
 {
     const uint32_t open = tally->open[kind], open_max = limits[kind].open_max;
     if (tally->all[kind] == 0)
@@ -141,7 +143,7 @@ static bool has_room(struct run *run, const struct tally *tally, enum queue_kind
     if (limits[kind].ending_writes > 0 && open >= RESERVED_LANES &&
         tally->ending_writes >= ENDING_WRITES_MAX)
         return false;
-    if (kind == QUEUE_OF_CHILDREN && run->undo_count + open >= UNDOS_PENDING_MAX)
+    if (kind == QUEUE_OF_CHILDREN && wf_undo_total(run) + open >= wf_undo_limit(decide))
         return false;
     if (kind == QUEUE_OF_SLEEPS || kind == QUEUE_OF_LISTENS)
         return true;
@@ -160,7 +162,7 @@ static enum pawl_error queued_open(struct decide *decide, struct run *run, enum 
         return PAWL_OK;
 
     struct tally tally = tally_of(run);
-    while (code_queue_has_before(run, kind, UINT32_MAX) && has_room(run, &tally, kind)) {
+    while (code_queue_has_before(run, kind, UINT32_MAX) && has_room(decide, run, &tally, kind)) {
         struct code_command command;
         struct code_operation *operation;
         TRY(code_queue_take(decide, run, kind, &command));

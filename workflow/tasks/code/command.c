@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "proto/messages/peer_messages.h"
+#include "proto/names/workflow_id.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/calls/function.h"
 #include "workflow/definition/calls/reads.h"
@@ -473,9 +474,10 @@ static enum pawl_error workflow_id_read(struct decide *decide, const struct memb
                                         struct bytes *id_out)
 {
     *id_out = text_of(members, MEMBER_WORKFLOW_ID);
-    if (utf8_is_name(*id_out))
+    if (workflow_id_is_valid(*id_out, decide->context->level))
         return PAWL_OK;
-    return code_turn_reject(decide, "a workflow ID has 1 to %d bytes", NAME_BYTES_MAX);
+    return code_turn_reject(decide, "a workflow ID has 1 to %u bytes",
+                            workflow_id_bytes_max(decide->context->level));
 }
 
 static enum pawl_error stop_read(struct decide *decide, const struct run *run,

@@ -5,6 +5,7 @@
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
+#include "workflow/run/events/backlog.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/paging/page_in.h"
 #include "workflow/run/repetition/caught.h"
@@ -77,6 +78,7 @@ static void start_pack(const struct run *run, struct bytes value, struct buffer 
     pack_pair_string(out, "workflowId", run->row.workflow_id);
     pack_pair_string(out, "startedBy", run->row.started_by);
     pack_optional_string(out, "baggage", run->row.baggage);
+    pack_optional_flag(out, "mayFail", run->definition->may_fail);
     if (run->row.parent_workflow_id.size > 0) {
         pack_pair_string(out, "parentWorkflowId", run->row.parent_workflow_id);
         pack_pair_id(out, "parentRun", run->row.parent.run);
@@ -131,6 +133,9 @@ static enum pawl_error signals_find(struct decide *decide, struct run *run, stru
     if (code->phase != CODE_RUNNING || node_elements_of(code->signals).left == 0)
         return PAWL_OK;
 
+    /* No signal overtakes one that is still in the backlog. */
+    const struct event_number waiting = wf_backlog_awaited(run);
+    const size_t count_before = inputs->count;
     for (size_t i = 0; i < run->row.arrivals.count; i++) {
         struct input input = signal_input(&arrivals[i]);
         struct bytes event;
@@ -143,10 +148,13 @@ static enum pawl_error signals_find(struct decide *decide, struct run *run, stru
 
         /* Signals keep their order, whatever the clock has done. */
         latest_us = input.at_us = input.at_us > latest_us ? input.at_us : latest_us;
-        if (code_awaits_signal(code, event))
+        if (code_awaits_signal(code, event) && event_number_is_before(arrivals[i].number, waiting))
             input_add(inputs, input);
     }
-    return result;
+    TRY(result);
+
+    const bool needs_more = inputs->count == count_before && waiting.index != EVENT_NOWHERE.index;
+    return needs_more ? wf_look_later(decide, run) : PAWL_OK;
 }
 
 /* The function must learn of completed work, or it could not clean up after it. A timer that fires

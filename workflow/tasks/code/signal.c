@@ -4,6 +4,7 @@
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
+#include "workflow/run/events/backlog.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/execute/advance.h"
 #include "workflow/run/execute/look.h"
@@ -60,11 +61,13 @@ static enum pawl_error deliver(struct decide *decide, struct run *target,
         return undelivered(decide, operation, 409, "has ended");
     if (target->row.is_quarantined || wf_version_is_quarantined(decide, &target->row))
         return undelivered(decide, operation, 503, "is quarantined");
-    if (target->row.arrivals.count >= ARRIVALS_MAX)
+    if (wf_header_is_full(target) && !wf_backlog_has_room(decide, target, event, false))
         return undelivered(decide, operation, 429, "has too many unconsumed signals");
 
     if (target->definition == NULL)
         TRY(wf_run_define(decide, target));
+    if (wf_header_is_full(target))
+        return wf_event_postpone(decide, target, event, &nobody, false);
     return wf_event_receive_unbounded(decide, target, event, &nobody, &is_known);
 }
 

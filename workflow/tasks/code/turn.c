@@ -26,6 +26,7 @@
 #include "workflow/run/repair/arguments.h"
 #include "workflow/run/reports/own_settlement.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 #include "workflow/tasks/code/admission.h"
 #include "workflow/tasks/code/code.h"
 #include "workflow/tasks/code/dropped_work.h"
@@ -129,10 +130,12 @@ static bool is_next(const struct run *run, const struct turn *turn)
 struct postponed {
     struct queued_cancels cancels;
     struct bytes unread;
+    bool is_cut_short; /* a command has failed the job, so the later events are only recorded */
 };
 
+/* `obstacle_out` is set if the run cannot have these attributes. */
 static enum pawl_error attributes_change(struct decide *decide, struct run *run,
-                                         struct bytes values)
+                                         struct bytes values, struct bytes *obstacle_out)
 {
     const struct journal_event event = {.kind = EV_TASK_COMPLETED,
                                         .task = run->definition->tasks[CODE_FUNCTION]->pointer,
@@ -145,9 +148,10 @@ static enum pawl_error attributes_change(struct decide *decide, struct run *run,
                                     TEXT_OF(pair.key));
 
     const enum pawl_error error = wf_attributes_change(decide, run, values);
-    if (error == PAWL_E_EXPRESSION)
-        return code_turn_reject(decide, "%.*s", (int)decide->fault.problem.detail.size,
-                                (const char *)decide->fault.problem.detail.data);
+    if (error == PAWL_E_EXPRESSION) {
+        *obstacle_out = decide->fault.problem.detail;
+        return PAWL_OK;
+    }
     TRY(error);
     return wf_journal(decide, run, &event);
 }
@@ -178,7 +182,7 @@ static bool has_compensations(const struct run *run)
     for (size_t i = 0; i < run->undo_count; i++)
         if (run->undos[i].cancelled_child == CHILD_NOT_CANCELLED)
             return true;
-    return false;
+    return wf_undo_total(run) > run->undo_count;
 }
 
 static enum pawl_error continuation_check(struct decide *decide, const struct run *run)
@@ -220,21 +224,24 @@ static enum pawl_error ending_ask(struct decide *decide, struct run *run, enum c
                                    : wf_value_add(decide, run, value, &code->ending_value);
 }
 
-/* Makes the output of a job undeliverable if it exceeds the namespace's quota, also in the
- * command's event. Ignores any other command. */
+/* Makes the output of a job, or its next input, undeliverable if it exceeds the namespace's quota,
+ * also in the command's event. Ignores any other command. */
 static enum pawl_error output_admit(struct decide *decide, const struct run *run,
                                     struct code_command *command, struct bytes *event)
 {
-    if (command->kind != COMMAND_RETURN || !code_fails_for_results(decide, run))
+    const bool continues = command->kind == COMMAND_CONTINUE;
+    if ((command->kind != COMMAND_RETURN && !continues) || !code_fails_for_results(decide, run))
         return PAWL_OK;
 
     struct decision *decision = decide->decision;
     const struct bytes answer = decision->answer;
-    const enum pawl_error error = wf_quota_payload(decide, run->row.namespace_name,
-                                                   "the output of the function", command->value);
+    const enum pawl_error error = wf_quota_payload(
+        decide, run->row.namespace_name,
+        continues ? "the next input" : "the output of the function", command->value);
     if (error != PAWL_E_QUOTA_PAYLOAD)
         return error;
 
+    command->kind = COMMAND_RETURN;
     command->value = value_null;
     command->undeliverable = wf_text(decide, "%s", decision->diag.text);
     decision->answer = answer;
@@ -278,6 +285,20 @@ static enum pawl_error return_apply(struct decide *decide, struct run *run,
     return ending_ask(decide, run, ENDING_RETURN, command->value);
 }
 
+static enum pawl_error attributes_apply(struct decide *decide, struct run *run, struct bytes values,
+                                        struct postponed *postponed)
+{
+    struct bytes obstacle = {NULL, 0};
+    TRY(attributes_change(decide, run, values, &obstacle));
+    if (obstacle.size == 0)
+        return PAWL_OK;
+    if (!code_fails_for_results(decide, run))
+        return code_turn_reject(decide, "%.*s", TEXT_OF(obstacle));
+
+    postponed->is_cut_short = true;
+    return return_apply(decide, run, &(struct code_command){.undeliverable = obstacle});
+}
+
 /* An error that no turn has consumed can still become an incident, whose retry repeats the step. */
 static enum pawl_error settlement_apply(struct decide *decide, struct run *run,
                                         const struct code_command *command)
@@ -317,7 +338,7 @@ static enum pawl_error command_apply(struct decide *decide, struct run *run, str
     case COMMAND_COMMIT:
         return wf_undos_commit(decide, run, run->tokens, function);
     case COMMAND_ATTRIBUTES:
-        return attributes_change(decide, run, command.value);
+        return attributes_apply(decide, run, command.value, postponed);
     case COMMAND_SETTLE:
         return settlement_apply(decide, run, &command);
     case COMMAND_REPLY:
@@ -354,6 +375,10 @@ static enum pawl_error events_apply(struct decide *decide, struct run *run, cons
     for (struct bytes event; node_element_next(&events, &event); is_first = false) {
         const size_t offset = decide->scratch->size - begin;
         const struct bytes input = value_map_string(event, BYTES_LITERAL("input"));
+        if (postponed->is_cut_short) {
+            pack_value(decide->scratch, event);
+            continue;
+        }
         if (code->ending != ENDING_NONE)
             return code_turn_reject(decide, "nothing can follow the end of the function");
         if (is_first != bytes_equal(input, BYTES_LITERAL("start")))

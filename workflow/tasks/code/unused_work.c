@@ -21,10 +21,12 @@
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/state/item.h"
 #include "workflow/run/storage/unknown.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 #include "workflow/tasks/code/tasks.h"
 
 /* Returns the pending compensation of an operation that has completed, or NULL. */
-static struct pending_undo *compensation_find(const struct run *run, uint32_t id)
+static enum pawl_error compensation_find(struct decide *decide, struct run *run, uint32_t id,
+                                         struct pending_undo **pending_out)
 {
     /* A compensation names its operation by the item path of the lane. The lane no longer exists,
      * so rebuild the two frames from which that path is computed. */
@@ -32,10 +34,13 @@ static struct pending_undo *compensation_find(const struct run *run, uint32_t id
     struct item_buffer buffer;
     const struct bytes item = wf_item_path(&(struct token){.frames = frames}, 1, &buffer);
 
-    for (size_t i = run->undo_count; i-- > 0;)
+    TRY(wf_undos_merge(decide, run, (struct undo_filter){.item = item}));
+
+    *pending_out = NULL;
+    for (size_t i = run->undo_count; i-- > 0 && *pending_out == NULL;)
         if (!run->undos[i].is_unknown && bytes_equal(run->undos[i].item, item))
-            return &run->undos[i];
-    return NULL;
+            *pending_out = &run->undos[i];
+    return PAWL_OK;
 }
 
 /* A compensation does not record the type of the step that it reverses. The operation's name stands
@@ -78,7 +83,8 @@ static enum pawl_error kept_list(struct decide *decide, struct run *run, uint32_
 static enum pawl_error work_list(struct decide *decide, struct run *run, uint32_t id,
                                  struct bytes type)
 {
-    struct pending_undo *pending = compensation_find(run, id);
+    struct pending_undo *pending;
+    TRY(compensation_find(decide, run, id, &pending));
     if (pending == NULL)
         return kept_list(decide, run, id);
     if (pending->is_counted)

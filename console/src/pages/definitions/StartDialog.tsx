@@ -55,7 +55,7 @@ export function StartDialog({ namespace, name, version, input, onClose }: StartD
     >
       <Field label="Workflow ID (optional)" hint="Default: generated.">
         <Input
-          maxLength={128}
+          maxLength={255}
           value={workflowId}
           onChange={(event) => setWorkflowId(event.target.value)}
         />

@@ -114,7 +114,7 @@ export default function BulkDialog({ search, selected, onClose }: BulkDialogProp
   const isListed = scope !== 'search';
   const entries = [...new Set(form.list.split('\n').map((line) => line.trim()))].filter(Boolean);
   const isForSteps = operation === 'skip' || operation === 'settle';
-  const continues = operation === 'retry' || operation === 'skip';
+  const renews = operation === 'retry' || operation === 'skip' || operation === 'settle';
   const hasOutput = operation === 'skip' || (operation === 'settle' && effect === 'done');
   const set = (name: keyof typeof form) => (value: string) => setForm({ ...form, [name]: value });
   const input = (name: keyof typeof form, pattern?: string) => (
@@ -133,7 +133,7 @@ export default function BulkDialog({ search, selected, onClose }: BulkDialogProp
     task: (isForSteps && form.task) || undefined,
     output: hasOutput ? tryParseJson(form.output).value : undefined,
     effect: operation === 'settle' ? effect : undefined,
-    renewDeadline: (continues && renewDeadline) || undefined,
+    renewDeadline: (renews && renewDeadline) || undefined,
     rate: form.rate,
     reason: form.reason || undefined,
     ...(operation === 'migrate' && migration),
@@ -269,7 +269,7 @@ export default function BulkDialog({ search, selected, onClose }: BulkDialogProp
       <Field label="Rate" hint="Workflows per second, minute or hour, such as 20/s or 100/m.">
         {input('rate', '[1-9][0-9]{0,6}\\/[smh]')}
       </Field>
-      {continues && (
+      {renews && (
         <Checkbox
           label="Also continue workflows whose deadline has passed"
           checked={renewDeadline}

@@ -873,13 +873,14 @@ class Workflow[Output = Any]:
     def settle(
         self, effect: Literal["done", "none"], *, key: str | None = None, task: str | None = None,
         incident: int | None = None, all: bool | None = None, output: Any = None,
-        **options: Unpack[_ControlOptions],
+        renew_deadline: bool | None = None, **options: Unpack[_ControlOptions],
     ) -> api.ControlResult:
         """State whether a step with an unknown outcome happened.
 
         With `"done"`, `output` is the result with which a stopped step completes.
         """
-        members = _given(key=key, task=task, incident=incident, all=all, output=output)
+        members = _given(key=key, task=task, incident=incident, all=all, output=output,
+                         renewDeadline=renew_deadline)
         return self._control("settle", members | {"effect": effect}, **options)
 
     def give_up(

@@ -248,6 +248,8 @@ def test_a_signal_waits_for_room_in_the_mailbox(client, wait_until, monkeypatch)
         handle = client.start(flow, 257)
     with ThreadPoolExecutor(16) as threads:
         list(threads.map(lambda number: handle.signal(item, number), range(256)))
+    for number in range(64):  # The signals behind those can have no more types.
+        handle.signal(pawl.signal(f"other{number}", int), 0)
 
     # The worker starts during the first pause of the signal, however slow the machine is.
     worker, failed = pawl.Worker(workflows=[flow]), pawl._retries.Retries.failed

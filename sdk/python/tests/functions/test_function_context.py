@@ -225,6 +225,8 @@ def test_a_signal_beyond_the_mailbox_can_be_repeated(client: pawl.Client) -> Non
         handle = client.start(flow, 257)
     for number in range(256):
         handle.signal(item, number)
+    for number in range(64):  # The signals behind those can have no more types.
+        handle.signal(pawl.signal(f"other{number}"), 0)
 
     with pytest.raises(pawl.PawlError, match="send it again later") as rejected:
         handle.signal(item, 256, idempotency_key="last")

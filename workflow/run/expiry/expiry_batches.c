@@ -17,7 +17,7 @@
  * 40 events and advances the start of the range. The next decides about the 41st alone, and a third
  * deletes the other 59.
  */
-#include "workflow/run/events/expiry_batches.h"
+#include "workflow/run/expiry/expiry_batches.h"
 
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/events/event.h"
