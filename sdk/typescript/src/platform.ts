@@ -7,6 +7,18 @@ export const STREAM_TYPE = 'application/x-ndjson';
 
 export const EVENTS_TYPE = 'text/event-stream';
 
+/** A larger report travels alone, and many proxies reject it. */
+export const LARGE_BODY_BYTES = 1 << 20;
+
+/** Each piece that is sent or received restarts the timeout. */
+export const PIECE_BYTES = 64 << 10;
+
+/** The slowest transfer of a file, or of a body whose progress is invisible. */
+export const BYTES_PER_MS_MIN = 128;
+
+/** A gateway stores a large body before it answers. */
+const STORED_BYTES_PER_MS_MIN = 1000;
+
 /** The open body of a response with server-sent events. */
 export interface EventBody {
   /** Resolves to nothing at the end. */
@@ -49,7 +61,10 @@ export interface HttpRequest {
   headers: HeaderMap;
   body: string | undefined;
   transfer?: Transfer | undefined;
+  /** The longest time in which no piece of the request or of the response moves. */
   timeoutMs: number;
+  /** It times out even while its response is arriving. */
+  isHeartbeat?: boolean;
   signal: AbortSignal | undefined;
   /** Takes the lines of a successful response of `STREAM_TYPE`. Throwing fails the request. */
   onLine?: (line: string) => void;
@@ -124,23 +139,40 @@ export function noResponse(
   });
 }
 
-/** Calls `stop` when the request times out or is aborted, until the returned function is called. */
+export interface Watch {
+  /** Ends the watch. */
+  (): void;
+  /** Counts bytes that were sent or received. */
+  moved(bytes: number): void;
+}
+
+/** Calls `stop` when the request times out or is aborted. */
 export function watch(
-  { timeoutMs, signal }: HttpRequest,
+  { timeoutMs, signal, isHeartbeat }: HttpRequest,
   stop: (reason: Interruption, cause: Error) => void,
-): () => void {
-  const timer = setTimeout(() => {
-    stop('TIMEOUT', new Error(`no response within ${Math.round(timeoutMs)} ms`));
-  }, Math.ceil(timeoutMs));
+  bodyBytes = 0,
+): Watch {
+  const silenceMs = Math.ceil(timeoutMs) + Math.floor(bodyBytes / STORED_BYTES_PER_MS_MIN);
+  const expire = (): void => stop('TIMEOUT', new Error(`no response within ${silenceMs} ms`));
+  let timer: ReturnType<typeof setTimeout> | undefined = setTimeout(expire, silenceMs);
+  let movedBytes = 0;
   const unsubscribe =
     signal &&
     onAbort(signal, () => {
       stop('CANCELLED', new Error('the call was aborted', { cause: signal.reason }));
     });
-  return () => {
+
+  const end = (): void => {
     clearTimeout(timer);
+    timer = undefined;
     unsubscribe?.();
   };
+  end.moved = (bytes: number): void => {
+    if ((movedBytes += bytes) < PIECE_BYTES || isHeartbeat || timer === undefined) return;
+    clearTimeout(timer);
+    [timer, movedBytes] = [setTimeout(expire, silenceMs), 0];
+  };
+  return end;
 }
 
 // Node.js warns of a leak if many calls add a listener to one signal.

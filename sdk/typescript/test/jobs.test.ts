@@ -328,3 +328,23 @@ test('concurrent updates share out machines one at a time, across continuations'
   await run.update(close);
   expect(await run.result()).toEqual({ x: ['a', 'b'], y: ['c', 'd'] });
 });
+
+test('a sandbox replays every turn of a short run, and few of a long one', async () => {
+  let starts = 0;
+  const one = step<number, number>('one');
+  const count = workflow('count', '1.0.0', async (_: Context, steps: number) => {
+    starts++;
+    let sum = 0;
+    while (steps-- > 0) sum += await one(steps);
+    return sum;
+  });
+  const box = sandbox({ workflows: [count], mocks: { one: () => 1 } });
+  const startsOf = async (steps: number) => {
+    starts = 0;
+    expect(await (await box.start(count, steps)).result()).toBe(steps);
+    return starts;
+  };
+
+  expect(await startsOf(20)).toBe(21);
+  expect(await startsOf(600)).toBe(101 + [128, 256, 512].length);
+});

@@ -1,6 +1,7 @@
 /** Serves the functions of a worker: the cache of suspended ones, their turns and their closures. */
 import type { Logger } from '../caller.js';
 import { invalid, StepError } from '../errors.js';
+import { LARGE_BODY_BYTES } from '../platform.js';
 import { Warnings } from '../values.js';
 import { type Ending, failed, unexpected } from '../worker/step.js';
 import type { TurnMarker } from '../worker/watchdog.js';
@@ -56,6 +57,8 @@ export class FunctionHost {
   marker: TurnMarker | undefined;
   /** Asks for a turn step of a run, unless it has taken a turn since the one with this fence. */
   wake: ((run: string, fence: string, defect: WorkflowCodeError) => void) | undefined;
+  /** Tells whether a cached function is to be replayed all the same. A sandbox sets it. */
+  wantsReplay: ((journal: Journal) => boolean) | undefined;
   readonly #functions = new Map<string, [AnyFunction, version: string]>();
   readonly #cacheSize: number;
   readonly #logger: Logger;
@@ -165,7 +168,7 @@ export class FunctionHost {
   async carry(assigned: Assignment, report: Ending, output: unknown, at: number): Promise<Ending> {
     const { run, operation: id = 0 } = assigned;
     const known = this.#entryOf(run);
-    if (!known) return report;
+    if (!known || Buffer.byteLength(report.members) > LARGE_BODY_BYTES) return report;
     const value = copied(output); // The handler may still hold the original, and change it.
     if (known.isBusy && known.journal && known.journal.lastId < id) {
       // The assignment has overtaken the verdict on the turn that started it.
@@ -204,7 +207,8 @@ export class FunctionHost {
       const advice = 'which slows its replay; use ctx.continueWith';
       this.#logger.warn('pawl: run %s has %d turns, %s', run, journal.turn, advice);
     }
-    entry.journal = journal?.execution.isFinished && !journal.hasUnsent ? undefined : journal;
+    const isSpent = journal?.execution.isFinished && !journal.hasUnsent;
+    if (isSpent || (journal && this.wantsReplay?.(journal))) entry.journal = undefined;
     this.#release(run, entry);
   }
 

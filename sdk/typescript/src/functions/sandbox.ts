@@ -19,6 +19,7 @@ import {
 } from '../worker/step.js';
 import { FunctionHost, type TurnReader } from './host.js';
 import { whenIdle } from './idle.js';
+import type { Journal } from './journal.js';
 import { type Json, RULES } from './protocol.js';
 import { type News, type OpenedTask, Simulator } from './simulator.js';
 import { type AnyStep, withCheckedResult, withHandlers } from './steps.js';
@@ -28,6 +29,13 @@ import type { AnyFunction } from './workflow.js';
 
 /** Ends the wait for a run that never finishes, such as an endless loop with a sleep. */
 const ADVANCES_MAX = 10_000;
+const ALWAYS_REPLAYED_OPERATIONS = 100;
+const CACHE_SIZE = 100;
+
+/** A replay for every turn exposes nondeterminism, but a long run can afford only a few. */
+function wantsReplay({ turn, lastId }: Journal): boolean {
+  return Math.max(turn, lastId) <= ALWAYS_REPLAYED_OPERATIONS || Number.isInteger(Math.log2(turn));
+}
 
 type Assigned = News['steps'][number];
 
@@ -41,7 +49,10 @@ export interface SandboxOptions {
   steps?: readonly AnyStep[];
   /** Replace handlers, by step type or by the name of an inline step. They receive the input. */
   mocks?: Readonly<Record<string, Mock>>;
-  /** Default: 0, so that every turn replays the function and exposes nondeterminism. */
+  /**
+   * Caches functions as a worker does. By default, every turn replays the function, which exposes
+   * nondeterminism; after 100 operations, only every turn whose number is a power of two does.
+   */
   cacheSize?: number;
   /** Default: `pawl`, from `PATH`. */
   program?: string;
@@ -102,7 +113,7 @@ export class Sandbox {
   #runCount = 0;
 
   constructor(options: SandboxOptions) {
-    const { workflows, steps = [], mocks = {}, cacheSize = 0, program = 'pawl' } = options;
+    const { workflows, steps = [], mocks = {}, cacheSize, program = 'pawl' } = options;
     const functions = workflows.filter((each) => typeof each !== 'string');
     if (!functions.every((each) => each['~function'])) {
       throw invalid('workflows must be the results of workflow()');
@@ -113,7 +124,8 @@ export class Sandbox {
     }
     this.#mocks = new Map(Object.entries(mocks));
     this.#undeployed = [...workflows];
-    this.#host = new FunctionHost(functions, cacheSize, console);
+    this.#host = new FunctionHost(functions, cacheSize ?? CACHE_SIZE, console);
+    if (cacheSize === undefined) this.#host.wantsReplay = wantsReplay;
     this.#host.wake = (run, fence) => {
       this.#wake = this.#requestTurn(run, fence);
     };
