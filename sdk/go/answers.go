@@ -60,6 +60,9 @@ func decodeResponse(url string, response *http.Response, body []byte, a attempt,
 			failure.RetryAfter = retryAfter(response.Header)
 			return failure
 		}
+		if response.StatusCode == http.StatusRequestEntityTooLarge && len(a.body) > largeBodyBytes {
+			return tooLargeForProxy(url, len(a.body))
+		}
 	}
 	return foreignError(url, response, body)
 }

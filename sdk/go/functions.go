@@ -85,7 +85,8 @@ func (s *session) wake(run, fence string) {
 
 // carry returns the turn that the report of a completed step can take along, or nil.
 func (ts *tasks) carry(t *task, output []byte) []byte {
-	if ts.host == nil || t.Now == 0 || t.isDetached.Load() || t.ctx.Err() != nil {
+	if ts.host == nil || t.Now == 0 || t.isDetached.Load() || t.ctx.Err() != nil ||
+		len(output) > largeBodyBytes {
 		return nil
 	}
 	return ts.host.Carry(t.forHost(), output, t.Now+time.Since(t.received).Milliseconds())

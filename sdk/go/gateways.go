@@ -56,12 +56,14 @@ type attempt struct {
 	path    string      // relative to the namespace unless it starts with a slash
 	headers http.Header // only read
 	body    []byte
-	timeout time.Duration
+	timeout time.Duration // without progress, unless isHeartbeat
 	wait    time.Duration // how long the gateway may hold the request
 	members []string      // identify the answer; without them, the response's headers do
 	isValid func() bool   // optionally checks the decoded answer further
 	// readStream optionally takes a successful response of combinedMediaType.
 	readStream func(io.Reader) error
+	// isHeartbeat means that it times out even while its response is arriving.
+	isHeartbeat bool
 }
 
 // requestHeaders adds the headers that the SDK controls to the caller's. It shares their values.
@@ -161,14 +163,22 @@ func (g *gateways) exchange(ctx context.Context, to *gateway, a attempt, out any
 	if events, wantsEvents := out.(*eventBody); wantsEvents {
 		return g.openEvents(ctx, to, a, events)
 	}
-	bounded, cancel := context.WithTimeout(ctx, a.timeout)
+	bounded, cancel := context.WithCancel(ctx)
 	defer cancel()
+	timer := time.AfterFunc(a.silence(), cancel)
+	defer timer.Stop()
 	trace := newConnectionTrace()
 	request, err := g.newRequest(httptrace.WithClientTrace(bounded, &trace.ClientTrace), to, a)
 	if err != nil {
 		return invalidBecause("the method or the path is malformed", err)
 	}
+	if len(a.body) > movedBytesMin {
+		request.Body = &movingBody{ReadCloser: request.Body, timer: timer, silence: a.silence()}
+	}
 	response, err := to.roundTrip(request)
+	if err == nil && !a.isHeartbeat {
+		response.Body = &movingBody{ReadCloser: response.Body, timer: timer, silence: a.silence()}
+	}
 	if err == nil && a.readStream != nil && response.StatusCode == http.StatusOK &&
 		strings.HasPrefix(response.Header.Get("Content-Type"), combinedMediaType) {
 		err = a.readStream(io.LimitReader(response.Body, responseBytesMax))
@@ -205,7 +215,7 @@ func (g *gateways) exchange(ctx context.Context, to *gateway, a attempt, out any
 	to.closeIdle() // they probably lead to the same failed process or firewall
 	if bounded.Err() != nil {
 		// The context's error would look like the expiry of the caller's context.
-		if err = noResponseWithin(a.timeout); outcome == OutcomeUnknown {
+		if err = noResponseWithin(a.silence()); outcome == OutcomeUnknown {
 			code = "TIMEOUT"
 		}
 	}

@@ -204,7 +204,7 @@ func TestClient(t *testing.T) {
 	}
 
 	must(0, client.Request(ctx, "GET", "/readyz", nil, nil))
-	_, err := client.Start(ctx, api.StartRequest{Definition: "two", Input: strings.Repeat("x", 30<<20)})
+	_, err := client.Start(ctx, api.StartRequest{Definition: "two", Input: strings.Repeat("x", 64<<20)})
 	if wantCode(t, err, "LIMIT").Outcome != pawl.OutcomeNone {
 		t.Fatalf("a start that is too large may have taken effect: %v", err)
 	}

@@ -141,12 +141,15 @@ func (s StepInfo) Save(ctx context.Context, value any) error {
 
 // persist repeats a request about a held step while it may still succeed.
 func (s *session) persist(ctx context.Context, route string, request, out any) *Error {
-	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
-	defer cancel()
+	end, silence := time.Now().Add(saveTimeout), defaultLease/2
+	if route == "/turns" {
+		silence = turnsSilence
+	}
 	body, _ := encode(request)
 	for retries := s.gateways.retries(); ; {
-		failure := s.gateways.send(ctx, s.post(route, body, defaultLease/2), out)
-		if failure == nil || !failure.Retryable || ctx.Err() != nil || s.open.Err() != nil {
+		failure := s.gateways.send(ctx, s.post(route, body, silence), out)
+		isOver := ctx.Err() != nil || s.open.Err() != nil || time.Now().After(end)
+		if failure == nil || !failure.Retryable || isOver {
 			return failure
 		}
 		sleep(ctx, retries.pauseAfter(failure))

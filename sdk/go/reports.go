@@ -76,8 +76,8 @@ func (s *session) deliver(ctx context.Context, batch []*task) {
 
 func isRejection(failure *Error) bool { return failure.Code == "INVALID" || failure.Code == "LIMIT" }
 
-// reportSingly sends the reports that a proxy has rejected, in turn, until ctx is done. The proxy
-// may object to the size or content of one report, which must not hold back the others.
+// reportSingly sends the reports that were set aside, in turn, until ctx is done. Neither a long
+// upload nor a report to which a proxy objects may hold back the others.
 func (s *session) reportSingly(ctx context.Context) {
 	for retries := s.gateways.retries(); ctx.Err() == nil; {
 		t := s.takeAside()
@@ -175,13 +175,14 @@ func (ts *tasks) setAside(first, last []*task) {
 	notify(ts.hasAside)
 }
 
-// takeAside returns the next report for reportSingly, or nil. It drops those of revoked steps.
+// takeAside returns the next report for reportSingly, or nil. It does not repeat that of a revoked
+// step.
 func (ts *tasks) takeAside() *task {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
 	for len(ts.aside) > 0 {
 		t := ts.aside[0]
-		if ts.aside = ts.aside[1:]; t.cancelled != revoked {
+		if ts.aside = ts.aside[1:]; t.cancelled != revoked || !t.isDelayed {
 			return t
 		}
 		ts.release(t)

@@ -88,6 +88,8 @@ func (a *assignment) scanMember(s *scanner, name []byte) {
 		a.Now = s.integer()
 	case "atMostOnce":
 		a.AtMostOnce = string(s.raw()) == "true"
+	case "inputReference":
+		a.InputReference = s.string()
 	case "timeoutMs":
 		timeout := s.integer()
 		a.TimeoutMs = &timeout

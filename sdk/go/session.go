@@ -20,6 +20,7 @@ const (
 	// Larger reports gain little from a long batch, which a proxy might reject.
 	largeReportsMax = 64
 	smallBatchBytes = 256 << 10
+	batchBytesMax   = largeBodyBytes - 64<<10
 	// After the drain timeout: the time for cancelled handlers, the last reports and the leave.
 	cancelGrace  = time.Second
 	flushTimeout = 2 * time.Second
@@ -82,6 +83,7 @@ func newSession(owner *service, token string, values context.Context) *session {
 
 func (s *session) useToken(token string) {
 	headers := requestHeaders(s.gateways.headers, token, "application/json")
+	headers.Set("Pawl-Large-Values", "true")
 	s.token = token
 	s.headers.Store(&headers)
 }
@@ -236,6 +238,7 @@ func (s *session) pollOnce(ctx context.Context, waits bool) *Error {
 	var response pollResponse
 	request, sent := s.post("/poll", body, s.lease*45/100), time.Now()
 	request.wait, request.members, request.isValid = wait, pollMembers, response.isValid
+	request.isHeartbeat = true
 	if failure := s.gateways.send(ctx, request, &response); failure != nil {
 		return failure
 	}

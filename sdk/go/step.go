@@ -3,14 +3,11 @@ package pawl
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"sync/atomic"
 	"time"
 
 	"pawl.example/pawl/internal/exact"
 )
-
-const reportBytesMax = 4 << 20
 
 // StepInfo describes one attempt at a step of a workflow.
 type StepInfo struct {
@@ -66,6 +63,8 @@ type assignment struct {
 	TimeoutMs  *int64          `json:"timeoutMs"`
 	Saved      json.RawMessage `json:"checkpoint"`
 	AtMostOnce bool            `json:"atMostOnce"`
+	// InputReference takes the place of a large input, which must be fetched.
+	InputReference string `json:"inputReference"`
 	// Only the steps of functions have these.
 	Operation int   `json:"operation"`
 	Rules     int   `json:"rules"`
@@ -106,10 +105,6 @@ func (s StepInfo) encodeOutput(output any) (json.RawMessage, error) {
 	}
 	if err != nil {
 		return nil, undeliverable("the handler's result cannot be serialised: " + err.Error())
-	}
-	if len(text) > reportBytesMax {
-		const format = "the handler's result is too large: %d bytes of JSON"
-		return nil, undeliverable(fmt.Sprintf(format, len(text)))
 	}
 	return text, nil
 }

@@ -29,6 +29,7 @@ type task struct {
 	expires    time.Time          // zero: never
 	ctx        context.Context    // of the handler
 	cancel     context.CancelFunc // set once the handler has started
+	stopFetch  context.CancelFunc // set if the input is omitted
 	cancelled  string             // revoked or handedOver
 	outcome    string             // empty until the step has ended
 	value      []byte             // the output or the problem
@@ -88,7 +89,7 @@ type tasks struct {
 	hasSpare     bool    // a goroutine has been started, and has not taken its task yet
 	unsent       []*task
 	gathered     chan struct{} // see expectReports
-	aside        []*task       // reports that a proxy has rejected
+	aside        []*task       // reports that are large, or that a proxy has rejected
 	delayed      int           // the held tasks with isDelayed
 	running      int
 	runningTurns int // counted as running, but not as busy
@@ -165,6 +166,9 @@ func (ts *tasks) endPoll(steps []*assignment, revokedFences []string, leaseUntil
 		}
 		if t.cancelled = revoked; t.cancel != nil {
 			t.cancel()
+		} else if t.outcome == "" && t.InputReference != "" {
+			// A transfer can outlast the step's timeout. This proves that the step has not started.
+			ts.end(t, returned, nil)
 		} else if t.outcome == "" {
 			ts.end(t, revoked, nil)
 		}
@@ -181,14 +185,26 @@ func (ts *tasks) endPoll(steps []*assignment, revokedFences []string, leaseUntil
 			t.expires = time.Now().Add(time.Duration(*step.TimeoutMs) * time.Millisecond)
 		}
 		ts.held[step.Fence] = t
-		if t.isTurn = ts.host != nil && ts.handlers[t.Type] == nil; t.isTurn {
-			ts.waitingTurns = append(ts.waitingTurns, t)
+		t.isTurn = ts.host != nil && ts.handlers[t.Type] == nil
+		if t.InputReference != "" && !ts.draining {
+			var ctx context.Context
+			ctx, t.stopFetch = context.WithCancel(ts.session.open)
+			go ts.session.awaitInput(ctx, t)
 		} else {
-			ts.waiting = append(ts.waiting, t)
+			ts.enqueue(t)
 		}
 	}
 	ts.leaseUntil = leaseUntil
 	ts.advance()
+}
+
+// enqueue lets a task wait for its start. The caller holds the lock.
+func (ts *tasks) enqueue(t *task) {
+	if t.isTurn {
+		ts.waitingTurns = append(ts.waitingTurns, t)
+	} else {
+		ts.waiting = append(ts.waiting, t)
+	}
 }
 
 // advance starts or returns the steps that wait. The caller holds the lock.
@@ -319,6 +335,9 @@ var errExited = errors.New("the handler exited its goroutine")
 
 // end queues the report of a task. The caller holds the lock.
 func (ts *tasks) end(t *task, outcome string, value []byte) {
+	if t.stopFetch != nil {
+		t.stopFetch()
+	}
 	if outcome == revoked && t.Rules != 0 && !t.isTurn {
 		outcome, value = t.stoppedReport()
 	}
@@ -326,7 +345,11 @@ func (ts *tasks) end(t *task, outcome string, value []byte) {
 		ts.release(t)
 		return
 	}
-	t.value = value
+	if t.value = value; len(value)+len(t.turn) > largeBodyBytes {
+		ts.aside = append(ts.aside, t)
+		notify(ts.hasAside)
+		return
+	}
 	ts.unsent = append(ts.unsent, t)
 	notify(ts.reportable)
 }
@@ -350,7 +373,7 @@ func (ts *tasks) takeReports() []*task {
 	for _, t := range ts.unsent {
 		size += len(t.value) + len(t.turn)
 		isFull := count == reportsMax || (count >= largeReportsMax && size > smallBatchBytes)
-		if isFull || (count > 0 && size > reportBytesMax) {
+		if isFull || (count > 0 && size > batchBytesMax) {
 			notify(ts.reportable)
 			break
 		}
@@ -366,6 +389,11 @@ func (ts *tasks) drain() {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
 	ts.draining = true
+	for _, t := range ts.held {
+		if t.InputReference != "" && t.cancel == nil && t.outcome == "" {
+			ts.end(t, returned, nil)
+		}
+	}
 	ts.advance()
 }
 

@@ -28,15 +28,13 @@ def first_failure(client, workflow):
 @pytest.mark.shared
 def test_failures_state_their_effect(sdk):
     client = sdk.client()
-    for name in ('throw', 'unserialisable', 'large', 'bytes', 'detach'):
+    for name in ('throw', 'unserialisable', 'bytes', 'detach'):
         client.deploy_task(name)
     deploy_safe(client, 'fail')
     cases = [  # definition, input, stated effect, is retried
         ('throw', {'message': 'no luck'}, 'unknown', False),
         ('throw', {'message': 'no luck', 'panic': True}, 'unknown', False),
         ('unserialisable', {}, 'done', False),
-        ('large', {'bytes': 2 << 20}, 'done', False),
-        ('large', {'bytes': 5 << 20}, 'done', False),
         ('bytes', {'data': {'not': 'base64'}}, 'none', False),
         ('safe', {**ERROR, 'status': 402}, None, False),
         ('safe', {**ERROR, 'status': 503}, None, True),

@@ -30,7 +30,7 @@ def test_results_and_errors(sdk):
     for definition, workflow, value in (
         ('echo', 'values', values), ('echo', 'integers', integers), ('timed', 'timed', {}),
         ('unserialisable', 'nan', {}), ('large', 'fits', {'bytes': 900_000}),
-        ('large', 'over-the-limit', {'bytes': 2 << 20}), ('large', 'huge', {'bytes': 20 << 20}),
+        ('large', 'large', {'bytes': 2 << 20}),
         ('throw', 'thrown', {'message': 'no luck'}),
         ('throw', 'panicked', {'message': 'no luck', 'panic': True}),
         ('throw', 'verbose', {'message': 'é' * 100_000}),
@@ -43,19 +43,15 @@ def test_results_and_errors(sdk):
     assert client.result('values') == values
     assert client.result('integers') == integers
     assert client.result('fits') == 'x' * 900_000
-    for workflow, pattern in (('nan', 'cannot be serialised'), ('huge', 'too large'),
-                              ('over-the-limit', 'more than 1048576 bytes'),
-                              ('thrown', 'no luck'), ('panicked', 'no luck'), ('verbose', 'ééé')):
+    assert client.result('large') == 'x' * (2 << 20)
+    for workflow, pattern in (('nan', 'cannot be serialised'), ('thrown', 'no luck'),
+                              ('panicked', 'no luck'), ('verbose', 'ééé')):
         problem = client.problem(workflow)
         assert problem['type'] == STANDARD + 'runtime', workflow
         assert re.search(pattern, problem['detail']), workflow
         assert len(sdk.begins(workflow)) == 1
         # With this title, the cluster stores the compensation of the step.
-        assert (problem.get('title') == 'Undeliverable result') == (
-            workflow in ('nan', 'huge', 'over-the-limit')), workflow
-
-    wait_until('the worker to log what the cluster has rejected',
-               lambda: 'more than 1048576 bytes' in worker.log())
+        assert (problem.get('title') == 'Undeliverable result') == (workflow == 'nan'), workflow
 
     for workflow, attempts in (('retried', [1, 2, 3]), ('final', [1])):
         assert DECLINED.items() <= client.result(workflow).items()

@@ -118,15 +118,14 @@ func TestAGoroutineThatUsesAnIdleFunctionOpensAnIncidentWithoutAnInput(t *testin
 	contains(t, err, incident, line, "outside its function's goroutine")
 }
 
-// padding makes a request with the word "huge" too large. Encoding such a value would take seconds
-// under the race detector.
-type padding struct{}
+// proxy rejects each request with the word "huge" for its size.
+type proxy struct{}
 
-func (padding) RoundTrip(request *http.Request) (*http.Response, error) {
+func (proxy) RoundTrip(request *http.Request) (*http.Response, error) {
 	if request = request.Clone(request.Context()); request.ContentLength > 0 {
 		body, _ := io.ReadAll(request.Body)
 		if bytes.Contains(body, []byte("huge")) {
-			body = append(body, bytes.Repeat([]byte(" "), 8<<20)...)
+			return &http.Response{StatusCode: http.StatusRequestEntityTooLarge, Body: http.NoBody}, nil
 		}
 		request.Body, request.GetBody = io.NopCloser(bytes.NewReader(body)), nil
 		request.ContentLength = int64(len(body))
@@ -137,11 +136,11 @@ func (padding) RoundTrip(request *http.Request) (*http.Response, error) {
 func TestOversizedValuesAreErrors(t *testing.T) {
 	namespace := pawltest.Namespace(t)
 	options := pawl.WorkerOptions{Connection: namespace.Connection, Logf: new(lines).Logf}
-	options.HTTPClient = &http.Client{Transport: padding{}}
+	options.HTTPClient = &http.Client{Transport: proxy{}}
 	workflowtest.Serve(t, newWorker(options, subject, func(ctx *workflow.Context) (any, error) {
 		ctx.Expose(func() any { return strings.Repeat("x", 16<<10) })
 		_ = work.Start(ctx, "a").Wait()
-		return work.Start(ctx, "huge").Get()
+		return work.Start(ctx, "huge"+strings.Repeat(" ", 1<<20)).Get()
 	}))
 
 	_, err := subject.Execute(background, namespace.Client, workflow.None{}, api.StartRequest{WorkflowID: "w"})

@@ -95,9 +95,9 @@ def test_execute(client, deploy):
 
 def test_a_body_beyond_the_gateways_limit_is_rejected(client):
     with pytest.raises(PawlError, match="LIMIT"):
-        client.start("any", "x" * 20_000_000)
+        client.start("any", "x" * (64 << 20))
     with pytest.raises(PawlError, match="LIMIT"):
-        asyncio.run(AsyncClient().start("any", "x" * 20_000_000))
+        asyncio.run(AsyncClient().start("any", "x" * (64 << 20)))
 
 
 def test_a_namespace_takes_the_definition_and_its_children(pawl_namespace, tmp_path):

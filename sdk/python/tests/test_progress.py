@@ -44,10 +44,10 @@ def test_a_sandbox_shows_the_chunks_of_declared_and_inline_steps():
 def test_a_result_that_is_too_large_is_named():
     @pawl.function("read", "1.0.0")
     async def read(ctx, _):
-        await ctx.step("download", lambda: "x" * 2_000_000)
+        await ctx.step("download", lambda: "x" * (64 << 20))
 
     with Sandbox(read) as box, pytest.raises(pawl.PawlError) as raised:
         box.start(read).result()
     for part in ("download", f"test_progress.py:{read.function.__code__.co_firstlineno + 2}",
-                 "2000005 bytes"):
+                 "67108869 bytes"):
         assert part in str(raised.value)

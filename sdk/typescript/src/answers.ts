@@ -32,6 +32,7 @@ export const isSchedule = having('definition', 'kind', 'paused');
 export const isSchedulePage = having('schedules', 'hasMore');
 export const isSearchPage = pageOf('workflows');
 export const isFeedPage = pageOf('events');
+export const isInput: Recogniser = ({ input }) => input !== undefined;
 const isStep = having('fence', 'run', 'step', 'type');
 
 export const isPoll: Recogniser = ({ steps, revoked, leaseMs }) =>

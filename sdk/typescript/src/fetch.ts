@@ -1,6 +1,7 @@
 /** The entry point `pawl-sdk/fetch`: a client for any runtime that has `fetch`. */
 import { BaseClient, type BaseClientOptions } from './client.js';
 import {
+  BYTES_PER_MS_MIN,
   codesOf,
   hasEvents,
   type HttpRequest,
@@ -9,6 +10,7 @@ import {
   isFile,
   noResponse,
   randomId,
+  type Watch,
   watch,
 } from './platform.js';
 
@@ -24,6 +26,17 @@ export interface ClientOptions extends BaseClientOptions {
   fetch?: Fetch;
 }
 
+async function textOf({ body }: Response, watched: Watch): Promise<string> {
+  const reader = (body as ReadableStream<Uint8Array> | null)?.getReader();
+  const decoder = new TextDecoder();
+  let text = '';
+  for (let piece; (piece = (await reader?.read())?.value);) {
+    text += decoder.decode(piece, { stream: true });
+    watched.moved(piece.length);
+  }
+  return text + decoder.decode();
+}
+
 async function send(
   url: string,
   request: HttpRequest,
@@ -34,7 +47,10 @@ async function send(
     (request.transfer?.content as Uint8Array<ArrayBuffer> | undefined) ?? request.body ?? null;
   const controller = new AbortController();
   let interruption: [Interruption, Error] | undefined;
-  const unwatch = watch(request, (reason, cause) => {
+  // `fetch` does not show how far an upload has got.
+  const uploadMs = (request.body?.length ?? 0) / BYTES_PER_MS_MIN;
+  const timeoutMs = request.timeoutMs + Math.floor(uploadMs);
+  const unwatch = watch({ ...request, timeoutMs }, (reason, cause) => {
     interruption = [reason, cause];
     controller.abort(cause);
   });
@@ -54,7 +70,8 @@ async function send(
       const file = new Uint8Array(await response.arrayBuffer());
       return { status: response.status, text: '', file, header, mayBeResent: true };
     }
-    return { status: response.status, text: await response.text(), header, mayBeResent: true };
+    const text = await textOf(response, unwatch);
+    return { status: response.status, text, header, mayBeResent: true };
   } catch (error) {
     const [reason, cause] = interruption ?? ['NETWORK', error];
     // The caller's function may have made an earlier attempt.

@@ -1,6 +1,7 @@
 /** The calls for files. */
 import type { Caller, ReadOptions } from './caller.js';
 import { invalid } from './errors.js';
+import { BYTES_PER_MS_MIN } from './platform.js';
 import type { Schemas } from './types.js';
 
 /** Stands for a file in the data of a run. */
@@ -13,7 +14,6 @@ export interface UploadOptions extends ReadOptions {
   type?: string;
 }
 
-const BYTES_PER_MS_MIN = 128;
 const UPLOAD = {
   operation: 'upload',
   method: 'POST',

@@ -1,9 +1,9 @@
 /** Single HTTP attempts, and the pauses between them. */
-import { answerOf, type Recogniser } from './answers.js';
+import { answerOf, ForeignResponse, type Recogniser } from './answers.js';
 import { Combiner } from './combiner.js';
 import { PawlError } from './errors.js';
 import type { Call } from './group.js';
-import { isUntrusted, type Platform, type Transport } from './platform.js';
+import { isUntrusted, LARGE_BODY_BYTES, type Platform, type Transport } from './platform.js';
 
 const RETRY_AFTER_MS_MAX = 60_000;
 /** A proxy's limit on the response time is remembered for this long. */
@@ -50,6 +50,19 @@ export class Retries {
   }
 }
 
+/** Throws if a proxy has rejected a request for its size, which another attempt cannot change. */
+function checkNotTooLarge(url: string, { body = '', transfer }: Attempt, error: unknown): void {
+  if (!(error instanceof ForeignResponse && error.status === 413)) return;
+  const size = (transfer?.content ?? new TextEncoder().encode(body)).length;
+  if (size <= LARGE_BODY_BYTES) return;
+
+  throw new PawlError(
+    `a proxy before ${url} rejects a request of ${size} bytes with HTTP 413; ` +
+      'raise its limit on the size of a body',
+    { code: 'LIMIT' },
+  );
+}
+
 interface Gateway {
   url: string;
   transport: Transport;
@@ -83,6 +96,7 @@ export class Gateways {
       const sender = attempt.isAnswer ? combiner : transport;
       return answerOf(url, await sender.send(attempt), attempt.isAnswer, attempt.parse);
     } catch (error) {
+      checkNotTooLarge(url, attempt, error);
       if (!(error instanceof PawlError) || !error.retryable || error.code === 'CANCELLED') {
         throw error;
       }

@@ -6,7 +6,7 @@ import * as pawl from '../../../sdk/typescript/dist/index.js';
 import { Sandbox } from '../../../sdk/typescript/dist/testing.js';
 
 const START_MS = Date.UTC(2026, 0, 1);
-const RESULTS = { ok: 'ok', large: 'x'.repeat(2_000_000), cut: 'cut 😀'.slice(0, -1) };
+const RESULTS = { ok: 'ok', large: 'x'.repeat(1_100_000), cut: 'cut 😀'.slice(0, -1) };
 const go = pawl.signal('go');
 const undo = pawl.step('undo', () => null);
 const work = pawl.step('work', ({ input: { result } }) => {

@@ -9,7 +9,7 @@ import pawl
 from pawl.testing import Sandbox, SandboxWorkflow
 
 START = datetime.datetime(2026, 1, 1, tzinfo=datetime.UTC)
-RESULTS = {'ok': 'ok', 'large': 'x' * 2_000_000, 'cut': 'cut \ud83d'}
+RESULTS = {'ok': 'ok', 'large': 'x' * 1_100_000, 'cut': 'cut \ud83d'}
 go = pawl.signal('go')
 
 

@@ -57,8 +57,8 @@ EXAMPLES = {
     'signal': example(PLAIN.after(Op('receive')).acted_on('signal'), (2,),
                       'write1 w0 0, write2 w0 10, write3 w0 24.001', {'w0': DONE},
                       ('signal', 24_001, 'w0#0')),
-    'large': example(JOB.focused(result='large'), (), 'write1 w0 0', {'w0': 'faulted'}),
-    'payout': example(JOB.focused(kind='payout', result='large'), (), 'payout1 w0 0',
+    'large': example(JOB.focused(result='excessive'), (), 'write1 w0 0', {'w0': 'faulted'}),
+    'payout': example(JOB.focused(kind='payout', result='excessive'), (), 'payout1 w0 0',
                       {'w0': Ending('faulted', ['unknown at /do/0/function/payout1'])}),
 }
 

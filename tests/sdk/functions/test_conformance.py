@@ -60,8 +60,15 @@ def test_a_fault_at_every_turn_changes_nothing(play, name, fault, language):
 SOURCE = r'(interpreter\.(py|mjs)|program\.go|Instructions\.java):\d+'
 
 
-# The cluster names the smaller value, and the SDK the one that no request can carry.
-@pytest.mark.parametrize('size', [1_100_000, 7_000_000])
+@pytest.mark.parametrize('language', peers.LANGUAGES)
+def test_a_large_input_and_a_large_output_are_whole(play, language):
+    program = [op('spoil', bytes=1_100_000), op('inflate', name='step', bytes=1_200_000)]
+    outcome = play(language, Scenario(program, None), Fault.EVICTION).outcome
+    assert (outcome.effects, outcome.notes) == (['x' * 1_200_000], ['x' * 1_100_000])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize('size', [70_000_000])
 @pytest.mark.parametrize(('call', 'subject'), [('step', 'work'), ('continue', 'the continuation')])
 @pytest.mark.parametrize('language', peers.LANGUAGES)
 def test_an_input_that_is_too_large_is_named(play, language, call, subject, size):

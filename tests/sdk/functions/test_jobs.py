@@ -107,11 +107,10 @@ def test_the_state_before_an_uncaught_error_is_stored(play, may_fail):
     assert (run.outcome.status, run.outcome.state) == (FAILED if may_fail else 'paused', ['failed'])
 
 
-# The cluster finds the first excess, and the SDK the second.
 @pytest.mark.parametrize(('spoil', 'cause'), [
-    ({}, 'between characters'), ({'bytes': 1_100_000}, 'the limit is 1 MiB'),
-    pytest.param({'bytes': 7_000_000}, 'the limit is 1 MiB', marks=pytest.mark.slow),
-], ids=['cut', 'large', 'huge'])
+    ({}, 'between characters'),
+    pytest.param({'bytes': 70_000_000}, 'the limit is 64 MiB', marks=pytest.mark.slow),
+], ids=['cut', 'huge'])
 def test_an_undeliverable_output_fails_a_job_and_stops_another_function(play, spoil, cause):
     program = hold('a'), op('spoil', **spoil)
     job, plain = play(*program), play(*program, may_fail=False)
@@ -123,7 +122,8 @@ def test_an_undeliverable_output_fails_a_job_and_stops_another_function(play, sp
     assert cause in str(plain.incidents)
 
 
-@pytest.mark.parametrize('size', [{}, {'bytes': 1_100_000}], ids=['cut', 'large'])
+@pytest.mark.parametrize('size', [{}, pytest.param({'bytes': 70_000_000}, marks=pytest.mark.slow)],
+                         ids=['cut', 'huge'])
 def test_an_undeliverable_input_fails_a_job_and_stops_another_function(play, size):
     program = hold('a'), guarded(op('inflate', name='step', **size), then=[step('unlock')])
     job = play(*program)
@@ -134,8 +134,9 @@ def test_an_undeliverable_input_fails_a_job_and_stops_another_function(play, siz
     assert play(*program, may_fail=False).outcome.status == 'paused'
 
 
-def test_a_job_sends_an_input_that_is_almost_too_large(play):
-    assert play(op('inflate', name='step', bytes=1_048_000)).outcome.status == 'completed'
+@pytest.mark.parametrize('size', [1_048_500, 1_100_000])  # The first overflows only its turn.
+def test_a_job_sends_a_large_input(play, size):
+    assert play(op('inflate', name='step', bytes=size)).outcome.status == 'completed'
 
 
 def test_a_cut_character_in_the_state_stops_nothing(play):

@@ -26,8 +26,8 @@ FAULTS = (
     'bad-gateway',  # the request takes effect, and the client gets a load balancer's error page
 )
 # Also available to a case's own plan: 'pass', 'silence' (no response until the proxy closes),
-# 'unavailable' (a gateway's answer when it has no leader), 'interim' (two 1xx responses first) and
-# any Canned response.
+# 'unavailable' (a gateway's answer when it has no leader), 'interim' (two 1xx responses first),
+# 'trickle' (the body arrives over five seconds) and any Canned response.
 STREAMED = ('pass', 'discard', 'repeat-request', 'repeat-response', 'drop-response', 'cut-response')
 DELAY_S = 0.2
 OWN_HEADERS = ('Connection', 'Content-Length', 'Date', 'Server', 'Transfer-Encoding')
@@ -206,15 +206,20 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             proxy.closed.wait(DELAY_S)
         headers = [(name, value) for name, value in response.getheaders()
                    if name.title() not in OWN_HEADERS]
-        return self.reply(response.status, headers, body, is_cut=fault == 'cut-response')
+        return self.reply(response.status, headers, body, is_cut=fault == 'cut-response',
+                          is_slow=fault == 'trickle')
 
-    def reply(self, status, headers, body, is_cut=False):
+    def reply(self, status, headers, body, is_cut=False, is_slow=False):
         self.send_response(status)
         for name, value in headers:
             self.send_header(name, value)
         if status != 204:
             self.send_header('Content-Length', str(len(body)))
         self.end_headers()
+        for left in range(20, 0, -1) if is_slow else ():
+            self.wfile.write(piece := body[:len(body) // left])
+            body = body[len(piece):]
+            self.server.proxy.closed.wait(0.25)
         self.wfile.write(body[:len(body) // 2] if is_cut else body)
         if is_cut:
             self.hang_up()

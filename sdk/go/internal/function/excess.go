@@ -1,7 +1,6 @@
 package function
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -11,13 +10,11 @@ import (
 	"pawl.example/pawl/internal/bridge"
 )
 
-// commandBytesMax allows for JSON having six bytes for each byte that the cluster stores. The
-// cluster names a smaller command that is too large.
-const commandBytesMax = 6 << 20
-
-const outputBytesMax = commandBytesMax - 64<<10
-
-const valueBytesMax, valuePartsMax = 1 << 20, 131_072
+// The cluster names a value that is too large only if a request can carry its turn.
+const (
+	valueBytesMax   = 64 << 20
+	commandBytesMax = valueBytesMax + 64<<10
+)
 
 var subjects = map[string]string{
 	"continue":   "the input of the continuation",
@@ -36,9 +33,8 @@ func (e *Execution) encodeOutput(output any) (value json.RawMessage, undeliverab
 	e.checkEncoded("the output", err)
 	e.checkWhole("the output", output)
 
-	if len(text) > outputBytesMax {
-		return nil, fmt.Sprintf("the output of the function has %d bytes, and the limit is 1 MiB; "+
-			"pass large data by reference", len(text))
+	if len(text) > valueBytesMax {
+		return nil, "the output of the function has " + excess(len(text))
 	}
 	return text, ""
 }
@@ -49,27 +45,14 @@ func inputObstacle(text json.RawMessage, err error) string {
 	case errors.Is(err, bridge.ErrInvalidString):
 		return "a string that is not valid UTF-8; cut text between characters, or send bytes as a " +
 			"[]byte"
-	case err == nil && len(text) > valuePartsMax && isTooLarge(text):
-		return "more than 1 MiB or 131,072 values; pass large data by reference"
+	case err == nil && len(text) > valueBytesMax:
+		return excess(len(text))
 	}
 	return ""
 }
 
-// isTooLarge compares a lower bound, because a replay must repeat every value that a cluster has
-// stored.
-func isTooLarge(text json.RawMessage) bool {
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	for parts, size := 0, 0; parts <= valuePartsMax && size+parts <= valueBytesMax; {
-		token, err := decoder.Token()
-		if err != nil {
-			return false
-		}
-		if token != json.Delim(']') && token != json.Delim('}') {
-			content, _ := token.(string)
-			parts, size = parts+1, size+len(content)
-		}
-	}
-	return true
+func excess(size int) string {
+	return fmt.Sprintf("%d bytes, and the limit is 64 MiB; store the data in a file", size)
 }
 
 // withhold ends the future of an operation whose input is undeliverable. Its error fails the job.
@@ -113,9 +96,8 @@ func (e *Execution) checkSize(command *Event, size int) error {
 		return nil
 	}
 
-	return defectAt(cmp.Or(command.Source, e.definition.Source),
-		"%s has %d bytes, and the limit is 1 MiB; pass large data by reference, and retry",
-		cmp.Or(subjects[command.Command], "the input of "+command.Name), size)
+	return defectAt(cmp.Or(command.Source, e.definition.Source), "%s has %s, and retry",
+		cmp.Or(subjects[command.Command], "the input of "+command.Name), excess(size))
 }
 
 // Expose sets the callback that returns the state.

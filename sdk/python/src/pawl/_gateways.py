@@ -17,6 +17,7 @@ from pawl._responses import Form
 from pawl._token import TokenSource
 
 _PROXY_TIMEOUT_MIN = 0.9  # a timer of one second can fire slightly early
+_STORED_BYTES_PER_SECOND_MIN = 1 << 20
 _SHORT_WAITS = 300.0  # seconds for which waits stay short after a proxy has ended one
 
 
@@ -71,11 +72,21 @@ class Request:
     transfer: float = 0.0  # further seconds for a file
     wants_file: bool = False
     wants_events: bool = False  # the answer is the open body
+    is_heartbeat: bool = False  # it times out even while its answer is arriving
+    is_wanted: Callable[[], bool] | None = None  # is asked while the answer is arriving
 
     def __post_init__(self) -> None:
         if not re.fullmatch(r"[!-~]+", self.path):
             raise ValueError(f"the path {self.path!r} must be percent-encoded")
         _check_headers(self.headers)
+
+    @property
+    def size(self) -> int:
+        return len(self.body or b"")
+
+    def silence(self, attempt: Attempt) -> float:
+        """Return the seconds for which nothing may move. A gateway first stores a large body."""
+        return attempt.timeout + self.transfer + self.size / _STORED_BYTES_PER_SECOND_MIN
 
 
 class Attempt(NamedTuple):

@@ -11,7 +11,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from pawl._errors import StepError
-from pawl._held import REPORT_BYTES_MAX, Job
+from pawl._held import Job
 from pawl._logs import current_step, log
 from pawl._middleware import Middleware, around, around_async
 from pawl._problems import problem
@@ -76,12 +76,9 @@ def completed(job: Job, handler: Handler, output: Any) -> bytes:
         return job.encode_report("detached")
     try:
         output = handler.deliver(job.step, output) if handler.deliver else output
-        report = job.encode_report("completed", output=output)
+        return job.encode_report("completed", output=output)
     except ValueError as error:
         return invalid_result(job, str(error))
-    if len(report) > REPORT_BYTES_MAX:
-        return invalid_result(job, f"is too large ({len(report)} bytes); return a reference to it")
-    return report
 
 
 def failed(job: Job, error: BaseException) -> bytes | None:

@@ -13,12 +13,13 @@ from typing import Any
 
 from pawl import _pairs
 from pawl._logs import log
+from pawl._responses import LARGE_BODY_BYTES
 from pawl._step import Step
 from pawl._streams import Streams
 from pawl._values import encode
 
 REPORTS_MAX = 256
-REPORT_BYTES_MAX = 4 * 1024 * 1024
+_BATCH_BYTES_MAX = LARGE_BODY_BYTES - (64 << 10)
 _STOPPED = {"type": "runtime", "status": 500, "title": "Step cancelled"}
 
 
@@ -34,10 +35,10 @@ class Job:
     """A step with the worker's bookkeeping."""
 
     __slots__ = (
-        "answer", "batch_max", "expires_at", "handler", "has_succeeded", "held", "interrupt",
-        "is_rejected", "is_revoked", "now", "number", "on_release", "on_result", "operation",
-        "proves_effect", "received_at", "report", "report_alone", "reports_its_stop", "state",
-        "step",
+        "answer", "batch_max", "expires_at", "handler", "has_succeeded", "held", "input_reference",
+        "interrupt", "is_rejected", "is_revoked", "now", "number", "on_release", "on_result",
+        "operation", "proves_effect", "received_at", "report", "report_alone", "reports_its_stop",
+        "state", "step",
     )
 
     def __init__(self, held: HeldSteps, step: dict[str, Any]) -> None:
@@ -56,6 +57,8 @@ class Job:
         self.step._pawl_timeout_ms = step.get("timeoutMs")
         self.step._pawl_is_repeatable = not step.get("atMostOnce")
         self.state = State.QUEUED
+        # The poll has omitted a large input, which is fetched while the step is QUEUED.
+        self.input_reference: str | None = step.get("inputReference")
         self.report = b""
         self.batch_max = REPORTS_MAX  # the most reports in a request that has this one
         self.has_succeeded = False  # the handler has returned a result
@@ -111,6 +114,9 @@ class HeldSteps:
         self._jobs: dict[str, Job] = {}
         self.streams = Streams(self._jobs)
         self._reports: collections.deque[Job] = collections.deque()
+        # These have a sender of their own, so that an upload does not delay other reports.
+        self._large_reports: collections.deque[Job] = collections.deque()
+        self._has_large_reports = threading.Condition(self._lock)
         self._released: set[str] = set()  # since the current poll was sent
         self._quick_count = 0  # of the latest steps in a row
         self._expected: Job | None = None  # its report goes to the next poll, not to `_reports`
@@ -162,7 +168,8 @@ class HeldSteps:
                     if held.state is State.RUNNING:
                         held.cancel()
                         interrupted.append(held.step)
-                    elif held.state is State.QUEUED and held.reports_its_stop:
+                    elif held.state is State.QUEUED and (held.reports_its_stop
+                                                         or held.input_reference):
                         self._return(held)
                     elif held.state in (State.QUEUED, State.ABANDONED):
                         self._release(held)
@@ -172,6 +179,16 @@ class HeldSteps:
             log.warning("lost the lease on the step %s of the workflow %s after %.0f s without "
                         "contact with the leader", step.type, step.workflow_id, lease + overdue)
         return ready
+
+    def is_waiting(self, job: Job) -> bool:
+        """Return whether the step may still start."""
+        return job.state is State.QUEUED and not (job.is_revoked or self.is_closed)
+
+    def give_back(self, job: Job) -> None:
+        """Report that a waiting step will not start."""
+        with self._lock:
+            if self.is_waiting(job):
+                self._return(job)
 
     def begin(self, job: Job) -> bool:
         """Return whether the handler may start."""
@@ -221,9 +238,15 @@ class HeldSteps:
             if len(job.report) <= _pairs.REPORT_BYTES_MAX:
                 return
             self._expected = None
+        self._queue_report(job)
 
-        self._reports.append(job)
-        self._has_reports.notify()
+    def _queue_report(self, job: Job) -> None:
+        if len(job.report) > LARGE_BODY_BYTES:
+            self._large_reports.append(job)
+            self._has_large_reports.notify()
+        else:
+            self._reports.append(job)
+            self._has_reports.notify()
 
     def expect_report(self, job: Job) -> None:
         """Reserve the report of a new step if it is likely to be quick. `take_expected` follows."""
@@ -256,10 +279,16 @@ class HeldSteps:
             while self._reports and not self.is_closed:
                 size += len(self._reports[0].report)
                 count_max = min(count_max, self._reports[0].batch_max)
-                if batch and (size > REPORT_BYTES_MAX or len(batch) >= count_max):
+                if batch and (size > _BATCH_BYTES_MAX or len(batch) >= count_max):
                     break
                 batch.append(self._reports.popleft())
             return batch
+
+    def take_large_report(self) -> list[Job]:
+        """Like `take_reports`, but returns one."""
+        with self._lock:
+            self._has_large_reports.wait_for(lambda: self._large_reports or self.is_closed)
+            return [] if self.is_closed else [self._large_reports.popleft()]
 
     def reported(self, acknowledged: list[Job], again: list[Job]) -> None:
         with self._lock:
@@ -267,8 +296,8 @@ class HeldSteps:
                 self._release(job)
             if again:
                 self._quick_count = 0
-            self._reports.extend(again)
-            self._has_reports.notify(len(again))
+            for job in again:
+                self._queue_report(job)
 
     def drain(self) -> None:
         """Start no more handlers, and return the steps that wait for one."""
@@ -295,6 +324,7 @@ class HeldSteps:
             self.is_closed = True
             self._closing.set()
             self._has_reports.notify_all()
+            self._has_large_reports.notify_all()
             for job in self._jobs.values():
                 self._notify_release(job)
             started = [
@@ -304,8 +334,7 @@ class HeldSteps:
 
     def _return(self, job: Job) -> None:
         job.state, job.report = State.RETURNING, job.encode_report("returned")
-        self._reports.append(job)
-        self._has_reports.notify()
+        self._queue_report(job)
 
     @staticmethod
     def _notify_release(job: Job) -> None:

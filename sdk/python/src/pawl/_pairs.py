@@ -22,6 +22,7 @@ REPORT_BYTES_MAX = 32 << 10
 # The report is acknowledged only with the whole response, so a proxy may buffer it.
 POLL_WAIT_SECONDS = 0.05
 PAUSE_SECONDS = 60.0  # without pairs, after a poll has failed
+POLL_HEADERS = {"Pawl-Large-Values": "true"}  # the worker fetches an input that a poll omits
 
 _REPORT, _POLL = range(2)
 _CALL = b'{"method":"POST","path":"workers/%b/%b","body":%b}'
@@ -35,7 +36,7 @@ class Pair:
             _CALL % (worker.encode(), b"reports", b'{"reports":[%b]}' % report),
             _CALL % (worker.encode(), b"poll", poll),
         )
-        headers = {"Accept": STREAM_TYPE, "Accept-Encoding": "identity"}
+        headers = {"Accept": STREAM_TYPE, "Accept-Encoding": "identity"} | POLL_HEADERS
         self.request = Request("POST", f"{namespace_path}/calls", body, headers, lambda _: False)
         self._response = bytearray()
 

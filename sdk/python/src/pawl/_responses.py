@@ -14,6 +14,7 @@ Form = Callable[[dict[str, Any]], bool]
 """Recognises the answer to a request."""
 
 EXCERPT_BYTES = 200
+LARGE_BODY_BYTES = 1 << 20  # a larger report travels alone, and many proxies reject it
 STREAM_TYPE = "application/x-ndjson"
 EVENTS_TYPE = "text/event-stream"
 
@@ -60,7 +61,8 @@ def error_class(problem: dict[str, Any]) -> type[PawlError]:
 
 
 def decode(
-    url: str, form: Form | None, status: int, headers: Mapping[str, str], body: bytes | bytearray
+    url: str, form: Form | None, status: int, headers: Mapping[str, str], body: bytes | bytearray,
+    sent_bytes: int = 0,
 ) -> Any:
     """Return the value of a response, or raise its error. `form` is None for any route."""
     try:
@@ -86,6 +88,9 @@ def decode(
             response=value,
             retry_after=_retry_after(headers),
         )
+    if status == 413 and sent_bytes > LARGE_BODY_BYTES:
+        raise PawlError(f"a proxy before {url} rejects a request of {sent_bytes} bytes with HTTP "
+                        "413; raise its limit on the size of a body", code="LIMIT", status=status)
     # Not even a 404 proves that the request had no effect: a proxy may have tried two backends.
     location = f" (Location: {headers['Location']})" if "Location" in headers else ""
     raise PawlError(

@@ -15,10 +15,10 @@ from collections.abc import Callable
 from typing import Any
 
 from pawl import _pairs
-from pawl._errors import PawlError
+from pawl._errors import PawlError, StepError
 from pawl._function.execution import RULES
 from pawl._gateways import Attempt, Gateways, Request, segment
-from pawl._handlers import invalid_result
+from pawl._handlers import failed, invalid_result
 from pawl._held import HeldSteps, Job
 from pawl._logs import log
 from pawl._progress import SEND_INTERVAL, STEPS_MAX
@@ -32,6 +32,7 @@ from pawl._worker_transport import WorkerTransport
 
 _DEFAULT_LEASE = 10.0
 _REQUEST_TIMEOUT = 30.0
+_INPUT_SILENCE = 30.0  # a gateway reads the whole value before it answers
 _STEP_MEMBERS = frozenset(
     ("fence", "run", "step", "type", "attempt", "idempotencyKey", "namespace", "workflowId")
 )
@@ -81,8 +82,8 @@ def _is_rejection(error: PawlError) -> bool:
 
 
 def _is_invalid(error: PawlError) -> bool:
-    """Return whether the cluster has rejected the content of the request."""
-    return bool(error.response) and error.status in (400, 413, 422)
+    """Return whether the cluster has rejected the request's content, or a proxy its size."""
+    return error.status in (400, 413, 422) and error.code != "NETWORK"
 
 
 class Session:
@@ -114,10 +115,14 @@ class Session:
         held.save, held.read_turns, held.wake = self._save, self._read_turns, self._wake
 
     def start(self) -> None:
-        for name, loop in (("pawl-poll", self._poll), ("pawl-report", self._report),
-                           ("pawl-progress", self._send_progress),
-                           ("pawl-stream", self._send_chunks)):
-            threading.Thread(target=self._guard, args=(loop,), name=name, daemon=True).start()
+        self._spawn("pawl-poll", self._poll)
+        for take in (self.held.take_reports, self.held.take_large_report):
+            self._spawn("pawl-report", functools.partial(self._report, take))
+        self._spawn("pawl-progress", self._send_progress)
+        self._spawn("pawl-stream", self._send_chunks)
+
+    def _spawn(self, name: str, work: Callable[[], None]) -> None:
+        threading.Thread(target=self._guard, args=(work,), name=name, daemon=True).start()
 
     def leave(self, timeout: float) -> None:
         """Hand over the unfinished steps. If that fails, they are reassigned after the lease."""
@@ -210,14 +215,21 @@ class Session:
         except Exception as error:
             self._on_failure(error)
         finally:
-            self._transport.close()
+            if self.held.is_closed:
+                self._transport.close()
 
     def _send(self, route: str, body: bytes, form: Form) -> Any:
         return self._attempt(Request("POST", f"{self._path}/{route}", body, form=form))
 
-    def _attempt(self, request: Request, reader: Reader | None = None) -> Any:
+    def _send_poll(self, body: bytes) -> Any:
+        return self._attempt(Request("POST", f"{self._path}/poll", body, _pairs.POLL_HEADERS,
+                                     _is_poll_answer, is_heartbeat=True))
+
+    def _attempt(
+        self, request: Request, reader: Reader | None = None, timeout: float | None = None
+    ) -> Any:
         # Two attempts fit into a lease, so a silent gateway does not cost the worker its steps.
-        timeout = 0.45 * self._lease
+        timeout = timeout or 0.45 * self._lease
         attempt = Attempt(self._gateways.current, self.token, timeout, 0, time.monotonic())
         try:
             return self._transport.send(request, attempt, reader)
@@ -249,7 +261,7 @@ class Session:
             sent_at = time.monotonic()
             try:
                 answer = (self._send_pair(paired, encode(body)) if paired
-                          else self._send("poll", encode(body), _is_poll_answer))
+                          else self._send_poll(encode(body)))
             except PawlError as error:
                 # The leader sees a poll twice if a gateway or a proxy has repeated it.
                 if error.code != "STALE" or was_stale:
@@ -270,12 +282,47 @@ class Session:
 
     def _serve(self, jobs: list[Job]) -> Job | None:
         """Start the steps of a poll. Returns one whose report is to go with the next poll."""
+        for job in jobs:
+            if job.input_reference:
+                self._spawn("pawl-input", functools.partial(self._fetch_input, job))
+        jobs = [job for job in jobs if not job.input_reference]
+
         is_healthy = time.monotonic() - self._poll_failed_at >= _pairs.PAUSE_SECONDS
         # The caller's own HTTP client may observe or route requests by their paths.
         if jobs and is_healthy and self._gateways.http_client is None:
             self.held.expect_report(jobs[0])
         self._submit(jobs)
         return self.held.take_expected()
+
+    def _fetch_input(self, job: Job) -> None:
+        """Start a step once its input has arrived. Until then, it counts as not started."""
+        step, backoff = job.step, Backoff(self._gateways)
+        is_wanted = functools.partial(self.held.is_waiting, job)
+        body = encode({"fence": step.fence, "run": step.run, "step": job.number,
+                       "reference": job.input_reference})
+        request = Request("POST", f"{self._path}/input", body, form=having("input"),
+                          is_wanted=is_wanted)
+
+        while is_wanted():
+            try:
+                step.input = self._attempt(request, timeout=_INPUT_SILENCE)["input"]
+                return self._submit([job])
+            except PawlError as error:
+                if not error.retryable:
+                    return self._end_without_input(job, error)
+                delay = backoff.failed(error.retry_after)
+                if backoff.has_just_tried_all and is_wanted():
+                    log.warning("cannot fetch the input of step %s of workflow %r, retrying: %s",
+                                step.type, step.workflow_id, error)
+                self.held.pause(delay)
+
+    def _end_without_input(self, job: Job, error: PawlError) -> None:
+        if error.code == "STALE":
+            self.held.give_back(job)
+        elif self.held.begin(job):
+            cause = StepError(f"cannot fetch the input: {error}", status=503, effect="none",
+                              title="Undeliverable input", temporary=True)
+            self.held.finish(job, failed(job, cause))
 
     def _send_pair(self, job: Job, poll: bytes) -> Any:
         """Return the answer to the poll, or None after any failure of it."""
@@ -307,9 +354,9 @@ class Session:
             self.is_rejected |= _is_rejection(error)
         self.held.pause(min(delay, self._lease / 3) if len(self.held) else delay)
 
-    def _report(self) -> None:
+    def _report(self, take: Callable[[], list[Job]]) -> None:
         backoff = Backoff(self._gateways)
-        while batch := self.held.take_reports():
+        while batch := take():
             failure = None
             try:
                 acknowledged, again = self._send_reports(batch)

@@ -6,7 +6,7 @@ import functools
 import os
 import socket
 import time
-from collections.abc import Callable, Container
+from collections.abc import AsyncIterator, Callable, Container, Iterator
 from typing import Any
 
 import httpx
@@ -19,6 +19,8 @@ from pawl._responses import EXCERPT_BYTES, STREAM_TYPE, decode, is_untrusted
 IDLE_CONNECTIONS_MAX = 256
 CONNECT_TIMEOUT = 5.0
 IDLE_SECONDS_MAX = 30.0
+PIECE_BYTES = 64 << 10  # each that is sent or received restarts the timeout
+_RESPONSE_BYTES_MAX = 1 << 30  # more than any answer of a gateway
 _ONE_CONNECTION = httpx.Limits(max_connections=1, keepalive_expiry=IDLE_SECONDS_MAX)
 _NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout, httpx.ProxyError)
 Reader = Callable[[bytes], bool]  # takes a chunk of a stream, and returns whether it wants more
@@ -47,20 +49,44 @@ def _is_stream(response: httpx.Response) -> bool:
     return response.status_code == 200 and STREAM_TYPE in response.headers.get("Content-Type", "")
 
 
+class Pieces(httpx.ByteStream):
+    """The body of a request, in pieces, because a timeout applies to each write as a whole."""
+
+    def __init__(self, content: bytes) -> None:
+        super().__init__(content)
+        self._content = content
+
+    def __iter__(self) -> Iterator[bytes]:
+        for start in range(0, len(self._content), PIECE_BYTES):
+            yield self._content[start:start + PIECE_BYTES]
+
+    async def __aiter__(self) -> AsyncIterator[bytes]:
+        for piece in self:
+            yield piece
+
+
 class Body(bytearray):
     """The body of a response. One that never ends, or is not JSON, is not read to its end."""
 
     def __init__(
         self, request: Request, attempt: Attempt, status: int, headers: Container[str]
     ) -> None:
-        self._deadline = time.monotonic() + attempt.timeout + request.transfer
+        self._request, self._silence = request, request.silence(attempt)
+        self._deadline = time.monotonic() + self._silence
         is_answer = status == 200 and "Pawl-Api" in headers
         self.is_file = request.wants_file and is_answer
 
     def wants_more_after(self, chunk: bytes) -> bool:
+        request, pieces = self._request, len(self) // PIECE_BYTES
         self.extend(chunk)
-        if time.monotonic() > self._deadline:
+        is_endless = len(self) > _RESPONSE_BYTES_MAX and not self.is_file
+        if time.monotonic() > self._deadline or is_endless:
             raise httpx.ReadTimeout("the body did not end")
+        if request.is_wanted and not request.is_wanted():
+            raise httpx.ReadError("the request was abandoned")
+        if len(self) // PIECE_BYTES > pieces and not request.is_heartbeat:
+            self._deadline = time.monotonic() + self._silence
+
         return (self.is_file or len(self) < EXCERPT_BYTES
                 or self[:EXCERPT_BYTES].lstrip().startswith(b"{"))
 
@@ -83,9 +109,9 @@ class _Transport[Connection: (httpx.HTTPTransport, httpx.AsyncHTTPTransport)]:
         self._failures = (httpx.HTTPError, OSError) if has_client else (Exception,)
 
     def _build(self, request: Request, attempt: Attempt) -> httpx.Request:
-        client, seconds = self.gateways.http_client, attempt.timeout + request.transfer
+        client, seconds = self.gateways.http_client, request.silence(attempt)
         connect = min(seconds, CONNECT_TIMEOUT)
-        return (client.build_request if client else httpx.Request)(
+        built = (client.build_request if client else httpx.Request)(
             request.method,
             _parse_url(attempt.gateway.url.rstrip("/") + request.path),
             headers=self.gateways.headers(request, attempt),
@@ -94,6 +120,9 @@ class _Transport[Connection: (httpx.HTTPTransport, httpx.AsyncHTTPTransport)]:
                 "timeout": {"connect": connect, "read": seconds, "write": seconds, "pool": seconds}
             },
         )
+        if request.body and request.size > PIECE_BYTES:
+            built.stream = Pieces(request.body)
+        return built
 
     def _take(self, gateway: Gateway, owner: object) -> Connection | None:
         """Connections of another process or event loop must not be touched, and are dropped."""
@@ -150,7 +179,8 @@ class Transport(_Transport[httpx.HTTPTransport]):
             return None
         if body.is_file:
             return bytes(body)
-        return decode(gateway.url, request.form, response.status_code, response.headers, body)
+        return decode(gateway.url, request.form, response.status_code, response.headers, body,
+                      request.size)
 
     def close(self) -> None:
         for gateway in self._idle:
@@ -196,7 +226,8 @@ class AsyncTransport(_Transport[httpx.AsyncHTTPTransport]):
             return None
         if body.is_file:
             return bytes(body)
-        return decode(gateway.url, request.form, response.status_code, response.headers, body)
+        return decode(gateway.url, request.form, response.status_code, response.headers, body,
+                      request.size)
 
     async def close(self) -> None:
         for gateway in self._idle:

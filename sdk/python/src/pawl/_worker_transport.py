@@ -19,13 +19,14 @@ from pawl._transport import (
     CONNECT_TIMEOUT,
     IDLE_CONNECTIONS_MAX,
     IDLE_SECONDS_MAX,
+    PIECE_BYTES,
     Body,
+    Pieces,
     Reader,
     Transport,
     failure,
 )
 
-_CHUNK_BYTES = 64 << 10
 _GZIP_FORMAT = 16 + zlib.MAX_WBITS
 # `select` fails for descriptors above 1023, and Windows has no `poll`.
 _Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
@@ -73,10 +74,14 @@ class _Connection:
         self, request: Request, attempt: Attempt, sent: dict[str, str], reader: Reader | None
     ) -> tuple[int, dict[str, str], Body] | None:
         """Return the status, the headers and the body, or None after `reader` has read a stream."""
-        self._http.sock.settimeout(attempt.timeout)
+        self._http.sock.settimeout(request.silence(attempt))
+        content: bytes | Pieces | None = request.body
+        if request.body and request.size > PIECE_BYTES:
+            content, sent = Pieces(request.body), sent | {"Content-Length": str(request.size)}
+
         # A proxy that rejects a large body can respond and close before it has read that body.
         with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
-            self._http.request(request.method, self._prefix + request.path, request.body, sent)
+            self._http.request(request.method, self._prefix + request.path, content, sent)
 
         with self._http.getresponse() as response:
             headers = {name.title(): value for name, value in response.getheaders()}
@@ -91,7 +96,7 @@ class _Connection:
 
     def _read(self, response: http.client.HTTPResponse, encoding: str, reader: Reader) -> None:
         expand = zlib.decompressobj(_GZIP_FORMAT).decompress if encoding == "gzip" else bytes
-        while chunk := response.read1(_CHUNK_BYTES):
+        while chunk := response.read1(PIECE_BYTES):
             if not reader(expand(chunk)):
                 self.close()  # The rest would be taken for the next response.
                 return
@@ -130,7 +135,7 @@ class WorkerTransport:
             self._idle[gateway].append(connection)
         else:
             connection.close()
-        return decode(gateway.url, request.form, *response) if response else None
+        return decode(gateway.url, request.form, *response, request.size) if response else None
 
     def close(self) -> None:
         self._httpx.close()

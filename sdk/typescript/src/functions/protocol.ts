@@ -67,7 +67,7 @@ export interface Assignment {
   run: string;
   step: number;
   type: string;
-  input: unknown;
+  input?: unknown;
   /** The ID of the operation that the step performs for a function. */
   operation?: number;
   now?: number;

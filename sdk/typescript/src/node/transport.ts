@@ -15,6 +15,7 @@ import {
   type Interruption,
   isFile,
   noResponse,
+  PIECE_BYTES,
   type Platform,
   STREAM_TYPE,
   type Transport,
@@ -73,6 +74,27 @@ function takeLines(chunks: Buffer[], onLine: (line: string) => void): void {
   const end = all.lastIndexOf('\n');
   chunks.push(all.subarray(end + 1));
   for (const line of all.toString('utf8', 0, end).split('\n')) onLine(line);
+}
+
+/** Writes a large body piece by piece, so that the caller sees it move. */
+function writeBody(
+  outgoing: http.ClientRequest,
+  body: string | Uint8Array | undefined,
+  onSent: (bytes: number) => void,
+): void {
+  if (body === undefined || body.length <= PIECE_BYTES) return void outgoing.end(body);
+
+  const bytes = typeof body === 'string' ? Buffer.from(body) : body;
+  const writeFrom = (start: number): void => {
+    const end = start + 4 * PIECE_BYTES;
+    if (end >= bytes.length) return void outgoing.end(bytes.subarray(start));
+    outgoing.write(bytes.subarray(start, end), (error) => {
+      if (error || outgoing.destroyed) return;
+      onSent(end - start);
+      writeFrom(end);
+    });
+  };
+  writeFrom(0);
 }
 
 /** TLS options other than texts cannot be compared, so they make a transport unique. */
@@ -144,7 +166,7 @@ class NodeTransport implements Transport {
         reject(noResponse(this.#url, reason, cause, isConnected));
       };
       const onError = (error: Error): void => fail('NETWORK', error);
-      const unwatch = watch(request, fail);
+      const unwatch = watch(request, fail, request.body?.length);
       outgoing.on('error', onError);
       outgoing.on('socket', (socket) => whenConnected(socket, () => (isConnected = true)));
       outgoing.on('response', (message) => {
@@ -161,6 +183,7 @@ class NodeTransport implements Transport {
         }
         message.on('data', (chunk: Buffer) => {
           chunks.push(chunk);
+          unwatch.moved(chunk.length);
           if ((size += chunk.length) > RESPONSE_BYTES_MAX) onError(new Error('endless response'));
           try {
             if (isStream && request.onLine) takeLines(chunks, request.onLine);
@@ -171,6 +194,7 @@ class NodeTransport implements Transport {
         message.on('end', () => {
           isSettled = true;
           unwatch();
+          if (!outgoing.writableEnded) outgoing.destroy(); // The body was rejected early.
           if (isFile(request, message.statusCode, message.headers['pawl-api'])) {
             resolve({ ...responseOf(message, []), file: Buffer.concat(chunks) });
           } else {
@@ -178,7 +202,9 @@ class NodeTransport implements Transport {
           }
         });
       });
-      outgoing.end(request.transfer?.content ?? request.body);
+      writeBody(outgoing, request.transfer?.content ?? request.body, (bytes) =>
+        unwatch.moved(bytes),
+      );
     });
   }
 

@@ -61,6 +61,14 @@ export function parsePoll(text: string): unknown {
   return response;
 }
 
+const FETCHED_START = '{"input":';
+
+/** Likewise returns the response with an omitted input as text. Throws if it is another. */
+export function parseFetched(text: string): unknown {
+  const isCompact = text.startsWith(FETCHED_START);
+  return { input: isCompact || 'input' in (parse(text) as object) ? text : undefined };
+}
+
 /** Throws if the input is malformed. */
 export function withInput({ inputText, ...step }: PolledStep): Schemas['AssignedStep'] {
   if (inputText !== undefined) step.input = parse(inputText);

@@ -7,6 +7,7 @@ import type { Logger } from '../caller.js';
 import { messageOf, PawlError, StepError } from '../errors.js';
 import type { FunctionHost, TurnReader } from '../functions/host.js';
 import type { TurnPage } from '../functions/protocol.js';
+import { parse } from '../json.js';
 import type { Token } from '../token.js';
 import type { Schemas } from '../types.js';
 import { Cancellation, checkNotStopped, withCancellation } from './cancellation.js';
@@ -55,6 +56,8 @@ export interface Served {
 interface Waiting {
   assigned: AssignedStep;
   receivedAt: number;
+  /** The step cannot start before its omitted input has arrived. */
+  isFetching?: boolean;
 }
 
 interface Running {
@@ -111,6 +114,21 @@ function cancel(running: Running, reason: 'revoked' | 'handed-over'): void {
 function afterRevocation({ outcome, members }: Ending): Ending {
   const hasResult = outcome === 'completed' && members !== '';
   return hasResult ? { outcome, members } : { outcome: 'revoked', members: '' };
+}
+
+/** Returns the report of a step whose input cannot be fetched. */
+function withoutInput(error: unknown): Ending {
+  const isLost = error instanceof PawlError && error.code === 'STALE';
+  if (isLost) return { outcome: 'returned', members: '' };
+
+  return failed(
+    new StepError(`cannot fetch the input: ${messageOf(error)}`, {
+      status: 503,
+      title: 'Undeliverable input',
+      effect: 'none',
+      temporary: true,
+    }),
+  );
 }
 
 function received({ message, cause, ...details }: SentError): PawlError {
@@ -285,12 +303,32 @@ export class Runner {
   }
 
   #accept(step: PolledStep): void {
+    if (step.inputOmitted) return void this.#fetchInput(step);
     try {
       this.#waiting.set(step.fence, { assigned: withInput(step), receivedAt: now() });
     } catch {
       this.#warn(`returning a step of the workflow ${step.workflowId}: its input arrived corrupt`);
       this.#end(step.fence, { outcome: 'returned', members: '' });
     }
+  }
+
+  async #fetchInput(assigned: AssignedStep): Promise<void> {
+    const { fence, inputReference: reference } = assigned;
+    const waiting = { assigned, receivedAt: now(), isFetching: true };
+    this.#waiting.set(fence, waiting);
+    try {
+      const text = await this.#request((sequence) => ({
+        kind: 'fetch',
+        fence,
+        sequence,
+        reference,
+      }));
+      assigned.input = (parse(text as string) as { input: unknown }).input;
+      waiting.isFetching = false;
+    } catch (error) {
+      if (this.#waiting.delete(fence)) this.#end(fence, withoutInput(error));
+    }
+    this.#advance();
   }
 
   #notePoll(error: PawlError | undefined): void {
@@ -305,8 +343,10 @@ export class Runner {
   #revoke(fences: string[]): void {
     for (const fence of fences) {
       const running = this.#running.get(fence);
+      // A transfer can outlast the step's timeout. Its return proves that the step has not started.
+      const outcome = this.#waiting.get(fence)?.assigned.inputOmitted ? 'returned' : 'revoked';
       if (running) cancel(running, 'revoked');
-      else if (this.#waiting.delete(fence)) this.#end(fence, { outcome: 'revoked', members: '' });
+      else if (this.#waiting.delete(fence)) this.#end(fence, { outcome, members: '' });
     }
   }
 
@@ -343,7 +383,7 @@ export class Runner {
     const hasSlot = this.#running.size - this.#turnCount < this.#slots;
     for (const each of this.#waiting.values()) {
       if (this.#isUnwanted(each, time)) return each;
-      if (time >= this.#leaseUntil) continue;
+      if (time >= this.#leaseUntil || each.isFetching) continue;
       if (hasSlot || this.#served.functions.isTurn(each.assigned)) return each;
     }
     return undefined;

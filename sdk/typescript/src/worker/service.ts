@@ -35,6 +35,7 @@ export type ToService =
   | { kind: 'chunk'; fence: string; chunk: string }
   | { kind: 'save'; fence: string; sequence: number; value: string }
   | { kind: 'read'; fence: string; sequence: number; after: number }
+  | { kind: 'fetch'; fence: string; sequence: number; reference: string | undefined }
   | { kind: 'wake'; run: string; fence: string }
   | { kind: 'token'; token: string }
   | { kind: 'drain' }
@@ -125,6 +126,9 @@ class Service {
     } else if (message.kind === 'read') {
       const { fence, sequence, after } = message;
       void this.#answer(sequence, this.#holder(fence).readTurns(fence, after));
+    } else if (message.kind === 'fetch') {
+      const { fence, sequence, reference } = message;
+      void this.#answer(sequence, this.#holder(fence).fetchInput(fence, reference));
     } else if (message.kind === 'wake') {
       void this.#current.wake(message.run, message.fence);
     } else if (message.kind === 'token') {

@@ -2,20 +2,19 @@
 import { randomUUID } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 
-import { ForeignResponse, isPoll, isResultOf, type Recogniser } from '../answers.js';
+import { ForeignResponse, isInput, isPoll, isResultOf, type Recogniser } from '../answers.js';
 import { segment } from '../connection.js';
 import { PawlError } from '../errors.js';
 import { type Assignment, RULES } from '../functions/protocol.js';
 import { type Attempt, type Gateways, Retries } from '../gateways.js';
-import { type HeaderMap, sleep } from '../platform.js';
+import { type HeaderMap, LARGE_BODY_BYTES, sleep } from '../platform.js';
 import type { Schemas } from '../types.js';
-import { parsePoll, type PolledStep } from './inputs.js';
+import { parseFetched, parsePoll, type PolledStep } from './inputs.js';
 import type { Progress } from './progress.js';
 import {
   type Ending,
   failed,
   finalError,
-  REPORT_BYTES_MAX,
   reportText,
   stoppedReport,
   undeliverable,
@@ -24,8 +23,12 @@ import { Streams } from './streams.js';
 
 const LEASE_MS_DEFAULT = 10_000;
 const REPORTS_MAX = 256;
+const BATCH_BYTES_MAX = LARGE_BODY_BYTES - (64 << 10);
 const REPORT_REQUESTS_MAX = 2;
 const REPORT_TIMEOUT_MS = 10_000;
+/** A gateway reads whole values before it answers. */
+const INPUT_SILENCE_MS = 30_000;
+const TURNS_SILENCE_MS = 10_000;
 const QUICK_STEP_MS = 5;
 const FLUSH_MS = 3000;
 const LEAVE_MS = 2000;
@@ -68,6 +71,8 @@ interface Held {
   awaitsVerdict?: boolean;
   replaced?: boolean;
   revoked?: boolean;
+  /** Abandons the request for an omitted input. */
+  fetching?: AbortController;
   progress?: Progress;
   progressDueAt?: number;
 }
@@ -75,6 +80,10 @@ interface Held {
 function progressEntry({ fence, progress: { value, log } = {} }: Held): string {
   const head = JSON.stringify({ fence, log });
   return value === undefined ? head : `${head.slice(0, -1)},"progress":${value}}`;
+}
+
+function sizeOf({ ending }: Held): number {
+  return Buffer.byteLength(ending?.members ?? '') + Buffer.byteLength(ending?.turn ?? '');
 }
 
 function isRejection(error: PawlError | undefined): boolean {
@@ -102,7 +111,7 @@ export class Session {
   token: string;
   readonly streams = new Streams({
     holds: (fence) => this.isOpen && this.holds(fence),
-    send: (body, isAnswer) => this.#try('progress', body, isAnswer),
+    send: (body, isAnswer) => this.#try('progress', body, { isAnswer }),
     warn: (message) => this.#listener.warn(message),
   });
   readonly #options: SessionOptions;
@@ -113,7 +122,7 @@ export class Session {
   /** Released since the current poll was sent; its response may still contain them. */
   readonly #released = new Set<string>();
   readonly #unsent: Held[] = [];
-  /** Reports that a proxy has rejected. */
+  /** Reports that are large, or that a proxy has rejected. Each is sent alone. */
   readonly #aside: Held[] = [];
   /** The fences whose reports have been in a request that failed. */
   readonly #delayed = new Set<string>();
@@ -142,7 +151,11 @@ export class Session {
   }
 
   get #headers(): HeaderMap {
-    const own = { Authorization: `Bearer ${this.token}`, 'Content-Type': 'application/json' };
+    const own = {
+      Authorization: `Bearer ${this.token}`,
+      'Content-Type': 'application/json',
+      'Pawl-Large-Values': 'true',
+    };
     return { ...this.#options.headers, ...own };
   }
 
@@ -161,7 +174,10 @@ export class Session {
 
   close(): void {
     this.#closing.abort();
-    for (const held of this.#held.values()) this.#settle(held, false);
+    for (const held of this.#held.values()) {
+      held.fetching?.abort();
+      this.#settle(held, false);
+    }
   }
 
   /** Returns the fences of the steps that have not ended. */
@@ -198,6 +214,7 @@ export class Session {
       ...attempt,
       waitMs,
       signal,
+      isHeartbeat: true,
       parse: parsePoll,
     })) as Schemas['PollResponse'];
     const steps = response.steps.filter(
@@ -253,6 +270,7 @@ export class Session {
     const held = this.#held.get(fence);
     if (!held) return;
     if (held.ending) return this.#listener.settle(fence, false); // The watchdog has reported it.
+    held.fetching?.abort();
     if (ending.outcome === 'revoked') {
       if (!held.rules) return this.#release(fence);
       ending = stoppedReport();
@@ -266,6 +284,12 @@ export class Session {
   }
 
   #enqueue(held: Held): void {
+    if (sizeOf(held) > LARGE_BODY_BYTES) {
+      this.#aside.push(held);
+      this.#singleSender ??= this.#sendSingly();
+      return;
+    }
+
     // A sender takes the queue on its next turn, so only the first entry needs to start one.
     if (this.#unsent.push(held) > 1 || this.#senders.size >= REPORT_REQUESTS_MAX) return;
     const sender: Promise<void> = this.#sendUnsent(() => this.#senders.delete(sender));
@@ -295,7 +319,35 @@ export class Session {
     const held = this.#held.get(fence);
     if (!held) return new PawlError('this worker no longer holds the step', { code: 'STALE' });
     const { run, step } = held;
-    return this.#persist('turns', JSON.stringify({ fence, run, step, after, rules: RULES }));
+    const body = JSON.stringify({ fence, run, step, after, rules: RULES });
+    return this.#persist('turns', body, { timeoutMs: TURNS_SILENCE_MS });
+  }
+
+  /** Returns the response with an omitted input as text, or the error. It ends with the step. */
+  async fetchInput(fence: string, reference: string | undefined): Promise<unknown> {
+    const held = this.#held.get(fence);
+    if (!held || held.ending || !this.isOpen) {
+      return new PawlError('this worker no longer holds the step', { code: 'STALE' });
+    }
+
+    const { run, step, type, workflowId } = held;
+    const { signal } = (held.fetching = new AbortController());
+    const body = JSON.stringify({ fence, run, step, reference });
+    const options = { isAnswer: isInput, parse: parseFetched, timeoutMs: INPUT_SILENCE_MS, signal };
+    for (let retries = new Retries(this.#gateways), hasWarned = false; !signal.aborted;) {
+      const answer = await this.#try('input', body, options);
+      if (!(answer instanceof PawlError)) return (answer as { input: string }).input;
+      if (!answer.retryable) return answer;
+
+      const pauseMs = retries.pauseAfter(answer);
+      if (retries.isOutage && !hasWarned && answer.code !== 'CANCELLED') {
+        const subject = `the input of the step ${type} of the workflow ${workflowId}`;
+        this.#listener.warn(`cannot fetch ${subject}, retrying: ${answer.message}`);
+        hasWarned = true;
+      }
+      await sleep(pauseMs, signal);
+    }
+    return new PawlError('the step will not start', { code: 'STALE' });
   }
 
   /** Asks for a turn step. If that fails, the run's next input brings one. */
@@ -304,10 +356,10 @@ export class Session {
   }
 
   /** Like `#try`, but repeats a request that may succeed later. */
-  async #persist(route: string, body: string): Promise<unknown> {
+  async #persist(route: string, body: string, options?: Partial<Attempt>): Promise<unknown> {
     const end = now() + PERSIST_MS;
     for (const retries = new Retries(this.#gateways); ;) {
-      const answer = await this.#try(route, body);
+      const answer = await this.#try(route, body, options);
       const isTransient = answer instanceof PawlError && answer.retryable;
       if (!isTransient || !this.isOpen || now() >= end) return answer;
       await sleep(retries.pauseAfter(answer), this.closed);
@@ -315,9 +367,12 @@ export class Session {
   }
 
   /** Returns the answer or the `PawlError`. */
-  async #try(route: string, body: string, isAnswer?: Recogniser): Promise<unknown> {
+  async #try(route: string, body: string, options?: Partial<Attempt>): Promise<unknown> {
     try {
-      return await this.#gateways.send(this.#post(route, body, this.#leaseMs * 0.45, isAnswer));
+      return await this.#gateways.send({
+        ...this.#post(route, body, this.#leaseMs * 0.45),
+        ...options,
+      });
     } catch (error) {
       if (error instanceof PawlError) return error;
       throw error;
@@ -385,9 +440,9 @@ export class Session {
     while (this.#unsent.length > 0) {
       let count = 0;
       let size = 0;
-      for (const { ending } of this.#unsent) {
-        size += Buffer.byteLength(ending?.members ?? '') + Buffer.byteLength(ending?.turn ?? '');
-        if (count === REPORTS_MAX || (count > 0 && size > REPORT_BYTES_MAX)) break;
+      for (const held of this.#unsent) {
+        size += sizeOf(held);
+        if (count === REPORTS_MAX || (count > 0 && size > BATCH_BYTES_MAX)) break;
         count++;
       }
       this.#onReport?.();
@@ -415,12 +470,12 @@ export class Session {
     }
   }
 
-  /** A proxy may object to the size or content of one report, which must not hold back others. */
+  /** Neither a long upload nor a report to which a proxy objects may hold back other reports. */
   async #sendSingly(): Promise<void> {
     await setImmediate();
     let retries = new Retries(this.#gateways);
     for (let report; this.isOpen && (report = this.#aside.shift());) {
-      if (report.revoked) {
+      if (report.revoked && this.#delayed.has(report.fence)) {
         this.#release(report.fence);
         continue;
       }

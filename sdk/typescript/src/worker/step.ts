@@ -4,7 +4,6 @@ import { dataMembers } from '../error-data.js';
 import { type Effect, isError, messageOf, nameOf, statedFacts, StepError } from '../errors.js';
 import { stringify } from '../json.js';
 
-export const REPORT_BYTES_MAX = 4 << 20;
 const ERROR_TEXT_BYTES_MAX = 8192;
 const MESSAGE_BYTES_MAX = 2048;
 const CAUSE_BYTES_MAX = 256;
@@ -285,10 +284,6 @@ export function completed(output: unknown): Ending {
     text = stringify(output);
   } catch (error) {
     throw undeliverable(`the handler's result cannot be serialised: ${messageOf(error)}`);
-  }
-  const size = Buffer.byteLength(text);
-  if (size > REPORT_BYTES_MAX) {
-    throw undeliverable(`the handler's result is too large: ${size} bytes of JSON`);
   }
   return { outcome: 'completed', members: `,"output":${text}` };
 }

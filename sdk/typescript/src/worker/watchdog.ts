@@ -6,14 +6,16 @@ import { writeSync } from 'node:fs';
 
 import { StepError } from '../errors.js';
 import { CODE_ERROR, runtime } from '../functions/protocol.js';
-import { type Ending, failed, REPORT_BYTES_MAX } from './step.js';
+import { LARGE_BODY_BYTES } from '../platform.js';
+import { type Ending, failed } from './step.js';
 
 const CHECKS_PER_TIMEOUT = 10;
 /** A slow function may still finish, so it keeps its turn for this many timeouts. */
 const TIMEOUTS_MAX = 6;
 /** The header counts the starts and ends of work, and has the size of the note that follows. */
 const [COUNT, SIZE, HEADER_BYTES] = [0, 1, 8];
-const NOTE_BYTES_MAX = REPORT_BYTES_MAX + 4096;
+/** No function runs for a larger result before that is reported. */
+const NOTE_BYTES_MAX = LARGE_BODY_BYTES + 4096;
 
 /** The step for which a function runs. */
 export interface Occasion {

@@ -56,7 +56,7 @@ var (
 	undo    = workflow.Step[workflow.Completed[order, string], none]{Type: "undo"}
 	goAhead = workflow.Signal[none]{Type: "go"}
 	results = map[string]string{
-		"ok": "ok", "large": strings.Repeat("x", 2_000_000), "cut": "cut 😀"[:6],
+		"ok": "ok", "large": strings.Repeat("x", 1_100_000), "cut": "cut 😀"[:6],
 	}
 )
 

@@ -216,6 +216,9 @@ func work(path string, concurrency int, drain time.Duration) (err error) {
 	worker := pawl.NewWorker(pawl.WorkerOptions{
 		Connection: connection(), Concurrency: concurrency, DrainTimeout: drain,
 	})
+	if os.Getenv("DRIVER_RELAY") != "" {
+		relay.Handle(worker, runRelay)
+	}
 	worker.Use(wrapOutput("outer"), wrapOutput("inner"))
 	const types = "record fail throw hold busy unserialisable large bytes context wrapped " +
 		"detach resume stream ledger.post copy.polling copy.waiting copy.saving"

@@ -163,8 +163,19 @@ def add_copies(worker, begin, write):
                 time.sleep(0.2)
 
 
+@pawl.function('relay', '1.0.0')
+async def relay(ctx, input):
+    if input['isLast']:
+        return await ctx.step('copy', lambda: input['rows'])
+    rows = await pawl.step('echo')(input['rows'])
+    await pawl.signal('go')()
+    rows = await pawl.child('relay')({'rows': rows, 'isLast': True})
+    ctx.continue_with({'rows': rows, 'isLast': True})
+
+
 def make_worker(ledger, concurrency, drain_ms):
-    worker = pawl.Worker(concurrency=concurrency, drain_timeout=drain_ms / 1000, **OPTIONS)
+    worker = pawl.Worker(concurrency=concurrency, drain_timeout=drain_ms / 1000,
+                         workflows=[relay] if 'DRIVER_RELAY' in os.environ else [], **OPTIONS)
     worker.use(wrapping('outer'))
     worker.use(wrapping('inner'))
     if 'DRIVER_STATES' in os.environ:

@@ -14,6 +14,14 @@ const { DRIVER_HEADERS = '{}', DRIVER_TOKEN_FROM, DRIVER_STATES } = process.env;
 const connection = { headers: JSON.parse(DRIVER_HEADERS) };
 if (DRIVER_TOKEN_FROM) connection.token = async () => readFileSync(DRIVER_TOKEN_FROM, 'utf8');
 
+const relay = pawl.workflow('relay', '1.0.0', async (ctx, input) => {
+  if (input.isLast) return ctx.step('copy', () => input.rows);
+  const echoed = await pawl.step('echo')(input.rows);
+  await pawl.signal('go')();
+  const rows = await pawl.child('relay')({ rows: echoed, isLast: true });
+  return ctx.continueWith({ rows, isLast: true });
+});
+
 function explode({ message, cause }) {
   throw new Error(message, cause ? { cause: new Error(cause) } : {});
 }
@@ -116,7 +124,8 @@ async function work(ledger, concurrency, drainTimeoutMs) {
     wrapped: () => pawl.logFields(),
     large: ({ input }) => 'x'.repeat(input.bytes),
   };
-  const worker = new pawl.Worker({ ...connection, concurrency, drainTimeoutMs });
+  const workflows = process.env.DRIVER_RELAY ? [relay] : [];
+  const worker = new pawl.Worker({ ...connection, concurrency, drainTimeoutMs, workflows });
   for (const name of ['outer', 'inner']) {
     worker.use(async (step, next) => (step.type === 'wrapped' ? { [name]: await next() } : next()));
   }

@@ -88,7 +88,7 @@ class Facts:
         # No program catches this timeout. A late result answers its incident.
         return not self._has_reached(run.ops[run.ops.index(step) + 1:])
 
-    def failures(self, run, results=('fail', 'large', 'cut')):
+    def failures(self, run, results=('fail', 'excessive', 'cut')):
         """Returns the labels of the operations that can have given the function an error."""
         found = [work.label for work in self.works(run) if self.kind(work) != 'undo'
                  and (self.steps[work.label]['result'] in results

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 class Op:
     op: str  # step, child, again, receive, continue, commit or compensate
     kind: str = 'write'  # of a step; README.md lists the kinds
-    result: str = 'ok'  # of a step: ok, fail, large or cut
+    result: str = 'ok'  # of a step: ok, fail, large, excessive or cut
     child: Plan | None = None
     link: str = 'await'  # of a child: await, commit or detach
     is_focus: bool = False  # the operation that timeouts and options apply to
@@ -111,8 +111,8 @@ def signal(plan):
 
 
 def large_result(plan):
-    return [plan.after(Op('step', 'payout', 'large')), plan.after(Op('step', result='cut')),
-            *plan.with_step(result='large')]
+    return [plan.after(Op('step', 'payout', 'excessive')), plan.after(Op('step', result='cut')),
+            plan.after(Op('step', 'book', 'large')), *plan.with_step(result='excessive')]
 
 
 FEATURES = {

@@ -31,7 +31,7 @@ def effects(facts):
             kind = facts.kind(work)
             if kind in ('undo', 'render') or not work.is_done or f'undo {work.label}' in facts.work:
                 continue
-            is_lost = facts.is_interrupted(work) or facts.steps[work.label]['result'] == 'large'
+            is_lost = facts.is_interrupted(work) or facts.steps[work.label]['result'] == 'excessive'
             if kind in ('write', 'clean'):
                 is_fine = (not is_lost or run.function['mayFail']
                            or _is_named(facts, run, work, or_noted=True))
@@ -240,7 +240,7 @@ def progress(facts):
         is_addressed = any(facts.cancels(each) for each in facts.ancestry(run))
         if status == 'completed':
             has_failed = any(label in facts.steps and not stop_of(facts.steps[label])
-                             for label in facts.failures(run, ['fail', 'large']))
+                             for label in facts.failures(run, ['fail', 'excessive']))
             if omitted or has_failed:
                 yield f'{run.name} completes without its work'
         elif status == 'faulted':

@@ -18,8 +18,8 @@ STOP_MS = 2000  # for which a revoked `render` goes on; the other services canno
 STOPPED = {'title': 'Step cancelled', 'status': 500, 'effect': 'unknown'}
 UNDELIVERABLE = {'title': 'Undeliverable result', 'status': 500, 'effect': 'done',
                  'retryable': False}
-ERRORS = {'fail': {'title': 'Declined', 'status': 400, 'effect': 'none'}, 'large': UNDELIVERABLE,
-          'cut': UNDELIVERABLE}
+ERRORS = {'fail': {'title': 'Declined', 'status': 400, 'effect': 'none'}, 'cut': UNDELIVERABLE}
+TOO_DEEP = json.loads('[' * 65 + ']' * 65)  # exceeds a limit as 64 MiB do, at a smaller cost
 
 
 class Link:
@@ -82,12 +82,14 @@ class Link:
     def _finish(self, fence):
         """The SDK's handler produces the result, unless it would have to see a revocation."""
         step, work = self.held.pop(fence)
-        if not work.is_revoked:
+        result = step['input'].get('result', 'ok')
+        if not work.is_revoked and result != 'excessive':
             self.news['steps'].append(step)
             return
 
         report = {key: step[key] for key in ('fence', 'run', 'step')}
-        result = step['input'].get('result', 'ok')
+        if result == 'excessive' and work.is_done:
+            report['output'] = TOO_DEEP
         error = ERRORS.get(result) if work.is_done or result == 'fail' else STOPPED
         report |= {'outcome': 'failed', 'error': error} if error else {'outcome': 'completed'}
         self.ask({'request': 'report', 'report': report})

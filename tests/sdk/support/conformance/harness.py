@@ -3,6 +3,7 @@ import dataclasses
 import enum
 import heapq
 import itertools
+import json
 
 from conformance import peers
 
@@ -12,6 +13,7 @@ DEFINITION = {'document': {'dsl': '1.0.3', 'namespace': 'default', 'name': 'prog
               'do': [{'function': {'call': 'pawl.code'}}]}
 JOB = DEFINITION | {'do': [{'function': {'call': 'pawl.code', 'with': {'mayFail': True}}}]}
 STEP_MS, SLOW_STEP_MS, STOP_MS, HORIZON_MS = 10, 100_000, 500, 86_400_000
+TOO_DEEP = json.loads('[' * 65 + ']' * 65)  # exceeds a limit as 64 MiB do, at a smaller cost
 
 
 class Fault(enum.Enum):
@@ -93,7 +95,8 @@ class Run:
         self.error = shown.get('fault')
         self.incidents = shown.get('incidents', [])
         self.listed_notes = [step.get('note') for step in shown.get('unknownSteps', [])]
-        return Outcome(self._effects, shown['status'], shown.get('output') or [],
+        output = shown.get('output') and self._ask('result', workflowId='main')['output']
+        return Outcome(self._effects, shown['status'], output or [],
                        [each.get('reply') or each.get('reason') for each in replies],
                        sorted(listed), shown.get('oversizedState') or shown.get('state'))
 
@@ -199,7 +202,7 @@ class Run:
             error = {'type': 'runtime', 'status': 503, 'effect': label}
             self._report(_report_of(step, 'failed', error=error))
         elif label == 'huge':
-            self._report(_report_of(step, 'completed', output='x' * (1 << 20)))
+            self._report(_report_of(step, 'completed', output=TOO_DEEP))
         elif self._fault is Fault.CARRIED_TURN and step['type'] != 'undo':
             worker, report = self._call('carry', step, output=label, at=self._now)
             self._decide(worker, report, self._report(report))

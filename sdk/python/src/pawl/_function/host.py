@@ -13,14 +13,15 @@ from typing import Any, NamedTuple
 from pawl._declared.operations import Json, WorkflowCodeError
 from pawl._errors import PawlError, StepCancelled, StepError
 from pawl._function.errors import CODE_ERROR_TYPE, defect, incident
-from pawl._function.excess import oversized_turn
+from pawl._function.excess import check_turn
 from pawl._function.execution import Activity, Execution, read_turns
 from pawl._function.registry import Registry
 from pawl._function.threads import TurnThreads
 from pawl._function.watchdog import Watchdog
 from pawl._handlers import failed
-from pawl._held import REPORT_BYTES_MAX, Job
+from pawl._held import Job
 from pawl._logs import current_step, log
+from pawl._responses import LARGE_BODY_BYTES
 from pawl._values import encode
 
 # A result waits this long for its turn. That must exceed the queue of a busy worker, because a
@@ -314,8 +315,8 @@ class Host:
         try:
             turn = self._take_turn(run, job)
             report = job.encode_report("completed", **({"turn": turn} if turn else {}))
-            if turn and len(report) > REPORT_BYTES_MAX:
-                raise oversized_turn(turn)
+            if turn:
+                check_turn(turn, len(report))
         except BaseException as error:
             self._release(run, keep=False)
             return job.held.finish(job, self._failure(job, error))
@@ -402,7 +403,8 @@ class Host:
         assert job.operation is not None
         result = _Result(job, report)
         with self._lock:
-            run = self._runs.get(job.step.run) if self._may_carry else None
+            may_carry = self._may_carry and len(report) <= LARGE_BODY_BYTES
+            run = self._runs.get(job.step.run) if may_carry else None
             # A step can finish before the answer to the turn that issued it has arrived.
             if run and (not run.is_busy or (job.operation > run.confirmed_id and not run.waiting)):
                 self._enqueue(run, functools.partial(self._carry, run, result))
@@ -428,9 +430,11 @@ class Host:
         except BaseException:  # The turn step that follows reports the error.
             turn, report = None, b""
 
-        if not turn or len(report) > REPORT_BYTES_MAX:
+        if not turn:
             result.send_alone()
             return self._release(run, keep=False)
+        if len(report) > LARGE_BODY_BYTES:  # The result must not wait for that upload.
+            result.send_alone()
         if not result.claim():  # A replay would make this busy worker busier still.
             run.late = _LateTurn(turn, job.operation, result.report)
             return self._release(run, keep=True)

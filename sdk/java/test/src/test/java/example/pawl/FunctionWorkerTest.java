@@ -280,7 +280,7 @@ class FunctionWorkerTest {
     var main = function((ctx, input) -> ctx.start(ECHO, 0).get() + output.get());
     worker.register(main).handle(ECHO, (input, step) -> "result ").start();
 
-    for (String invalid : List.of("\ud800", "x".repeat(1_500_000), "x".repeat(3 << 20))) {
+    for (String invalid : List.of("\ud800", "x".repeat(64 << 20))) {
       output.set(invalid);
       var run = client.start(main, 0);
       assertEquals("INCIDENT_OPEN", assertThrows(PawlException.class, run::result).code());

@@ -54,7 +54,7 @@ public final class Combinations {
   private static String work(Order order) {
     return switch (order.result()) {
       case "fail" -> throw new StepException("validation", "declined").effect(StepEffect.NONE);
-      case "large" -> "x".repeat(2_000_000);
+      case "large" -> "x".repeat(1_100_000);
       case "cut" -> "cut 😀".substring(0, 5);
       default -> "ok";
     };

@@ -75,12 +75,13 @@ public final class Driver {
     if ("worker".equals(words[0])) {
       new Steps(Path.of(words[1]))
           .serve(
-              Worker.builder()
-                  .connection(connection.build())
-                  .concurrency(Integer.parseInt(words[2]))
-                  .reuseThreads(System.getenv("DRIVER_NEW_THREADS") == null)
-                  .drainTimeout(Duration.ofMillis(Long.parseLong(words[3])))
-                  .build());
+              Relay.addIfWanted(
+                  Worker.builder()
+                      .connection(connection.build())
+                      .concurrency(Integer.parseInt(words[2]))
+                      .reuseThreads(System.getenv("DRIVER_NEW_THREADS") == null)
+                      .drainTimeout(Duration.ofMillis(Long.parseLong(words[3])))
+                      .build()));
       return;
     }
     Client client = new Client(connection.build(), Duration.ofMillis(Long.parseLong(words[1])));

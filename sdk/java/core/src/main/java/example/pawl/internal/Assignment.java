@@ -30,6 +30,10 @@ final class Assignment {
 
   boolean isAtMostOnce;
   byte[] input = Json.NULL;
+
+  /** Takes the place of a large input, which must be fetched. */
+  @Nullable String inputReference;
+
   byte @Nullable [] checkpoint;
 
   /** The operation of a function that this step performs, or 0. */
@@ -96,6 +100,7 @@ final class Assignment {
           step.expires = Pacer.now() + Math.min(step.timeoutMs, Request.NO_LIMIT);
         }
         case "atMostOnce" -> step.isAtMostOnce = parser.getBooleanValue();
+        case "inputReference" -> step.inputReference = parser.getString();
         case "operation" -> step.operation = parser.getLongValue();
         case "rules" -> step.rules = parser.getIntValue();
         case "now" -> step.clockOffset = parser.getLongValue() - Pacer.now();

@@ -69,7 +69,8 @@ record FunctionTask(Host host, Session session, Task task) {
 
   /** Adds a turn to the report of a completed step, if that is possible soon. */
   void carryTurn() {
-    if (task.step.operation == 0 || task.cancelled != null) {
+    boolean isLarge = task.value.length > Gateways.LARGE_BODY_BYTES;
+    if (task.step.operation == 0 || task.cancelled != null || isLarge) {
       return;
     }
     // Most of the time until the step's timeout must remain for the report.

@@ -108,19 +108,20 @@ final class Gateway {
     if (Thread.currentThread().isInterrupted()) {
       throw failure("CANCELLED", "interrupted", Outcome.NONE, null);
     }
-    HttpRequest request = request(path, attempt);
-    long deadline = Pacer.now() + attempt.timeoutMs();
+    Silence silence = new Silence(attempt);
+    HttpRequest request = request(path, attempt, silence);
     Connections held = hold();
     HttpClient client = held == null ? connection.httpClient() : held.client;
     try {
       HttpResponse<byte[]> response =
-          client.send(
+          silence.send(
+              client,
               request,
               info ->
                   reader instanceof Follower follower
                           && EventBody.isIn(info.statusCode(), info.headers())
                       ? follower.newBody()
-                      : new TimedBody(deadline, lines.apply(info)));
+                      : new TimedBody(silence, lines.apply(info)));
       return Responses.decode(
           url, response.headers(), response.statusCode(), response.body(), reader);
     } catch (InterruptedException e) {
@@ -136,7 +137,7 @@ final class Gateway {
       drop(held);
       if (e instanceof HttpTimeoutException || e.getCause() instanceof TimeoutException) {
         throw failure(
-            "TIMEOUT", "no response within " + attempt.timeoutMs() + " ms", Outcome.UNKNOWN, e);
+            "TIMEOUT", "no response within " + silence.limitMs + " ms", Outcome.UNKNOWN, e);
       }
       throw failure("NETWORK", Failures.messageOf(e), Outcome.UNKNOWN, e);
     } finally {
@@ -146,18 +147,18 @@ final class Gateway {
     }
   }
 
-  private HttpRequest request(String path, Gateways.Attempt attempt) throws AttemptException {
+  private HttpRequest request(String path, Gateways.Attempt attempt, Silence silence)
+      throws AttemptException {
     try {
       byte[] body = attempt.body();
-      HttpRequest.Builder request =
-          HttpRequest.newBuilder(URI.create(url + path))
-              .timeout(Duration.ofMillis(Math.max(attempt.timeoutMs(), 1)));
+      HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + path));
+      if (!silence.watchesUpload) {
+        request.timeout(Duration.ofMillis(Math.max(silence.limitMs, 1)));
+      }
       if (body != null || !"GET".equals(attempt.method())) {
         request.method(
             attempt.method(),
-            body == null
-                ? HttpRequest.BodyPublishers.noBody()
-                : HttpRequest.BodyPublishers.ofByteArray(body));
+            body == null ? HttpRequest.BodyPublishers.noBody() : silence.publisherOf(body));
       }
       attempt.headers().forEach(request::header);
       if (proxy != null && proxy.getUserInfo() != null) {

@@ -22,6 +22,9 @@ final class Gateways {
   /** An earlier failure is not taken for such a limit. A limit of one second may be met early. */
   private static final long WAIT_LIMIT_MS_MIN = 900;
 
+  /** A larger report travels alone, and many proxies reject it. */
+  static final int LARGE_BODY_BYTES = 1 << 20;
+
   /** One request. Its path is relative to the namespace unless it starts with a slash. */
   record Attempt(
       String method,
@@ -36,6 +39,15 @@ final class Gateways {
     /** A larger attempt is always sent alone. */
     boolean isSmall() {
       return body == null || body.length <= SMALL_BYTES_MAX;
+    }
+
+    int size() {
+      return body == null ? 0 : body.length;
+    }
+
+    /** A poll times out even while its answer is arriving. */
+    boolean isHeartbeat() {
+      return path.startsWith("workers/") && path.endsWith("/poll");
     }
 
     boolean isStart() {
@@ -181,6 +193,13 @@ final class Gateways {
               attempt,
               reader);
     } catch (AttemptException e) {
+      if (e.foreignStatus == 413 && attempt.size() > LARGE_BODY_BYTES) {
+        String message =
+            "a proxy before %s rejects a request of %d bytes with HTTP 413; raise its limit on the"
+                    .formatted(all.get(index).url, attempt.size())
+                + " size of a body";
+        throw new AttemptException("LIMIT", message, Outcome.NONE, false, null);
+      }
       if (e.isRetryable && !e.is("CANCELLED")) {
         current.compareAndSet(index, (index + 1) % all.size());
       }

@@ -7,12 +7,9 @@ import example.pawl.internal.Task.End;
 import example.pawl.internal.function.Defects;
 import java.io.ByteArrayOutputStream;
 import java.lang.System.Logger.Level;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -22,6 +19,8 @@ import tools.jackson.databind.JsonNode;
 final class Reports {
   /** Small batches let the gateway and the leader work while further handlers run. */
   static final int BATCH_MAX = 64;
+
+  private static final int BATCH_BYTES_MAX = Gateways.LARGE_BODY_BYTES - (64 << 10);
 
   /** A request costs as much as many quick steps, so a batch waits for those that end soon. */
   private static final long LINGER_NS = 1_000_000;
@@ -33,18 +32,12 @@ final class Reports {
   private final Session session;
   private final Tasks tasks;
 
-  /** Reports that a proxy has rejected. The lock of the tasks guards them. */
-  private final Deque<Task> aside = new ArrayDeque<>();
-
-  private final Condition hasAside;
-
   /** One sender at a time gathers a batch, because several would split it into small requests. */
   private final ReentrantLock gathering = new ReentrantLock();
 
   Reports(Session session, Tasks tasks) {
     this.session = session;
     this.tasks = tasks;
-    this.hasAside = tasks.lock.newCondition();
   }
 
   /** Sends batches until the thread is interrupted. */
@@ -74,7 +67,7 @@ final class Reports {
       int bytes = 0;
       while (!tasks.unsent.isEmpty()) {
         bytes += tasks.unsent.peek().reportBytes();
-        if (batch.size() == BATCH_MAX || !batch.isEmpty() && bytes > Tasks.REPORT_BYTES_MAX) {
+        if (batch.size() == BATCH_MAX || !batch.isEmpty() && bytes > BATCH_BYTES_MAX) {
           break;
         }
         batch.add(tasks.unsent.remove());
@@ -95,8 +88,8 @@ final class Reports {
         if (e.foreignStatus / 100 == 4 && e.retryAfterMs == 0) {
           // Reports that have not failed alone go first.
           tasks.change(() -> {
-            batch.forEach(aside::addFirst);
-            hasAside.signal();
+            batch.forEach(tasks.aside::addFirst);
+            tasks.hasAside.signal();
           });
           return;
         } else if (isRejection(e) && batch.size() > 1) { // One report spoils the request. Find it.
@@ -110,9 +103,7 @@ final class Reports {
     }
   }
 
-  /**
-   * Sends rejected reports in turn. A proxy may object to one, which must not hold back the others.
-   */
+  /** Neither a long upload nor a report to which a proxy objects may hold back other reports. */
   void sendSingly() throws InterruptedException {
     Retries retries = session.gateways.retries();
     while (true) {
@@ -121,7 +112,7 @@ final class Reports {
         send(new ArrayList<>(List.of(task)));
         retries = session.gateways.retries();
       } catch (AttemptException e) {
-        tasks.change(() -> aside.addLast(task));
+        tasks.change(() -> tasks.aside.addLast(task));
         Thread.sleep(retries.pauseAfter(e));
       }
     }
@@ -130,14 +121,16 @@ final class Reports {
   private Task takeAside() throws InterruptedException {
     tasks.lock.lockInterruptibly();
     try {
-      while (aside.isEmpty() || aside.peek().cancelled == End.REVOKED) {
-        if (aside.isEmpty()) {
-          hasAside.await();
+      while (true) {
+        Task task = tasks.aside.poll();
+        if (task == null) {
+          tasks.hasAside.await();
+        } else if (task.cancelled == End.REVOKED && task.isDelayed) {
+          tasks.release(task);
         } else {
-          tasks.release(aside.remove());
+          return task;
         }
       }
-      return aside.remove();
     } finally {
       tasks.lock.unlock();
     }
@@ -225,7 +218,7 @@ final class Reports {
   }
 
   private static boolean isRejection(AttemptException failure) {
-    return failure.problem != null && failure.is("INVALID", "LIMIT");
+    return failure.is("LIMIT") || failure.problem != null && failure.is("INVALID");
   }
 
   /**

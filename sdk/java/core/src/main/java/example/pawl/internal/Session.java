@@ -20,6 +20,8 @@ final class Session {
   private static final int PROGRESS_STEPS_MAX = 64;
   private static final long PROGRESS_INTERVAL_MS = 1000;
   private static final long SAVE_TIMEOUT_MS = 30_000;
+  // A gateway reads the large values of a page before it answers.
+  private static final long TURNS_SILENCE_MS = 10_000;
   // After the drain timeout: the time for cancelled handlers, the last reports and the leave.
   private static final long CANCEL_GRACE_MS = 1000;
   private static final long FLUSH_TIMEOUT_MS = 2000;
@@ -72,7 +74,7 @@ final class Session {
     for (int i = 0; i < REPORT_REQUESTS_MAX; i++) {
       start("reports", reports::sendBatches);
     }
-    start("rejected-reports", reports::sendSingly);
+    start("single-reports", reports::sendSingly);
     start("progress", this::sendProgress);
     start("streams", streams::send);
     boolean hasToken = true;
@@ -219,24 +221,21 @@ final class Session {
   }
 
   Gateways.Attempt post(String route, byte[] body, long timeoutMs, long waitMs) {
-    return new Gateways.Attempt(
-        "POST",
-        path + route,
-        Gateways.requestHeaders(gateways.headers, token, "application/json"),
-        body,
-        timeoutMs,
-        waitMs,
-        false);
+    Map<String, String> headers =
+        Gateways.requestHeaders(gateways.headers, token, "application/json");
+    headers.put("Pawl-Large-Values", "true");
+    return new Gateways.Attempt("POST", path + route, headers, body, timeoutMs, waitMs, false);
   }
 
   /** Commits a checkpoint. */
   void save(Map<String, Object> request) throws AttemptException {
-    call("checkpoint", request, Responses::anyAnswer);
+    call("checkpoint", request, DEFAULT_LEASE_MS / 2, Responses::anyAnswer);
   }
 
   /** Returns a page of the turns of a function. */
   JsonNode readTurns(Map<String, Object> request) throws AttemptException {
-    return call("turns", request, Responses.withMembers(List.of("turns", "count")));
+    return call(
+        "turns", request, TURNS_SILENCE_MS, Responses.withMembers(List.of("turns", "count")));
   }
 
   /** Asks for a turn step. If that fails, the run's next input brings one. */
@@ -249,13 +248,13 @@ final class Session {
   }
 
   private JsonNode call(
-      String route, Map<String, Object> request, Responses.Reader<JsonNode> reader)
+      String route, Map<String, Object> request, long timeoutMs, Responses.Reader<JsonNode> reader)
       throws AttemptException {
     Retries retries = gateways.retries();
     long deadline = Pacer.now() + SAVE_TIMEOUT_MS;
     while (true) {
       try {
-        return gateways.send(post(route, Json.write(request), DEFAULT_LEASE_MS / 2, 0), reader);
+        return gateways.send(post(route, Json.write(request), timeoutMs, 0), reader);
       } catch (AttemptException e) {
         long pause = retries.pauseAfter(e);
         if (!e.isRetryable || isClosed || Pacer.now() + pause > deadline || !Pacer.sleep(pause)) {

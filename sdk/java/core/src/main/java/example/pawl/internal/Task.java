@@ -34,6 +34,9 @@ final class Task {
   /** The thread that runs the handler now. */
   @Nullable Thread thread;
 
+  /** The thread that fetches an omitted input now. */
+  @Nullable Thread fetcher;
+
   /** REVOKED or HANDED_OVER. */
   volatile @Nullable End cancelled;
 

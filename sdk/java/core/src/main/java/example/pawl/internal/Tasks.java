@@ -2,6 +2,7 @@ package example.pawl.internal;
 
 import example.pawl.JsonCodec;
 import example.pawl.Step;
+import example.pawl.StepException;
 import example.pawl.internal.Task.End;
 import example.pawl.internal.codec.MappedCodec;
 import java.io.IOException;
@@ -24,12 +25,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Holds the steps of one session, and runs their handlers. */
 final class Tasks {
-  static final int REPORT_BYTES_MAX = 4 << 20;
-
   final ReentrantLock lock = new ReentrantLock();
   final Map<String, Task> held = new HashMap<>();
   final Deque<Task> unsent = new ArrayDeque<>();
   final Condition hasUnsent = lock.newCondition();
+
+  /** Reports that are large, or that a proxy has rejected. Each is sent alone. */
+  final Deque<Task> aside = new ArrayDeque<>();
+
+  final Condition hasAside = lock.newCondition();
 
   /** Signalled when a handler returns, a fence is released or the session's state changes. */
   private final Condition changed = lock.newCondition();
@@ -134,7 +138,9 @@ final class Tasks {
           }
           task.cancel(End.REVOKED);
           if (!task.hasStarted && task.end == null) {
-            end(task, task.reportsItsStop() ? End.RETURNED : End.REVOKED);
+            // A transfer can outlast the step's timeout. A return proves that it has not started.
+            boolean isReported = task.reportsItsStop() || task.step.inputReference != null;
+            end(task, isReported ? End.RETURNED : End.REVOKED);
           }
         }
       }
@@ -142,15 +148,47 @@ final class Tasks {
         if (!held.containsKey(step.fence) && !released.contains(step.fence)) {
           Task task = new Task(step, service.host.serves(step.type) && step.operation == 0);
           held.put(step.fence, task);
-          if (task.isTurnStep) {
-            waiting.addFirst(task);
+          if (step.inputReference != null && !isDraining) {
+            task.fetcher = Service.thread("pawl-input", new Inputs(session, task)::fetch);
+            task.fetcher.start();
           } else {
-            waiting.add(task);
+            enqueue(task);
           }
         }
       }
       leaseUntil = until;
       advance();
+    });
+  }
+
+  private void enqueue(Task task) {
+    if (task.isTurnStep) {
+      waiting.addFirst(task);
+    } else {
+      waiting.add(task);
+    }
+  }
+
+  void takeInput(Task task, byte[] input) {
+    change(() -> {
+      if (task.end == null) {
+        task.fetcher = null;
+        task.step.input = input;
+        enqueue(task);
+        advance();
+      }
+    });
+  }
+
+  /** Fails a step whose input cannot be fetched. Without a failure, it returns the step. */
+  void endWithoutInput(Task task, @Nullable StepException failure) {
+    change(() -> {
+      if (task.end == null && failure != null) {
+        task.value = Json.write(Failures.problemOf(failure));
+        end(task, End.FAILED);
+      } else if (task.end == null) {
+        end(task, End.RETURNED);
+      }
     });
   }
 
@@ -273,18 +311,12 @@ final class Tasks {
   }
 
   private byte[] encode(@Nullable Object output, JsonCodec codec) {
-    byte[] json;
     try {
-      json = codec.write(output);
+      return codec.write(output);
     } catch (IOException | RuntimeException | StackOverflowError e) {
       throw Failures.undeliverable(
           "the handler's result cannot be serialised: " + Failures.messageOf(e));
     }
-    if (json.length > REPORT_BYTES_MAX) {
-      throw Failures.undeliverable(
-          "the handler's result is too large: " + json.length + " bytes of JSON");
-    }
-    return json;
   }
 
   private void conclude(Task task, End end) {
@@ -307,8 +339,16 @@ final class Tasks {
 
   private void end(Task task, End end) {
     task.end = end;
+    if (task.fetcher != null) {
+      task.fetcher.interrupt();
+    }
     if (end == End.REVOKED) {
       release(task);
+      return;
+    }
+    if (task.reportBytes() > Gateways.LARGE_BODY_BYTES) {
+      aside.add(task);
+      hasAside.signal();
       return;
     }
     unsent.add(task);
@@ -329,6 +369,9 @@ final class Tasks {
   void drain() {
     change(() -> {
       isDraining = true;
+      held.values().stream()
+          .filter(task -> task.fetcher != null && task.end == null)
+          .forEach(task -> end(task, End.RETURNED));
       advance();
     });
   }

@@ -11,10 +11,10 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Receives a body until a deadline. The timeout of the JDK's client ends with the headers. */
+/** Receives a body while it moves. The timeout of the JDK's client ends with the headers. */
 final class TimedBody implements HttpResponse.BodySubscriber<byte[]> {
   /** More than any response of a gateway; it bounds what another server can make us store. */
-  private static final int BYTES_MAX = 1 << 28;
+  private static final int BYTES_MAX = 1 << 30;
 
   /** Takes each line of a streamed body as it arrives. It must not block. */
   interface Lines {
@@ -23,12 +23,12 @@ final class TimedBody implements HttpResponse.BodySubscriber<byte[]> {
 
   private final CompletableFuture<byte[]> body = new CompletableFuture<>();
   private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
-  private final long deadline;
+  private final Silence silence;
   private final @Nullable Lines lines;
 
-  TimedBody(long deadline, @Nullable Lines lines) {
+  TimedBody(Silence silence, @Nullable Lines lines) {
     this.lines = lines;
-    this.deadline = deadline;
+    this.silence = silence;
   }
 
   @Override
@@ -40,12 +40,25 @@ final class TimedBody implements HttpResponse.BodySubscriber<byte[]> {
   public void onSubscribe(Flow.Subscription subscription) {
     subscription.request(Long.MAX_VALUE);
     if (!body.isDone() || body.isCompletedExceptionally()) {
-      body.orTimeout(deadline - Pacer.now(), TimeUnit.MILLISECONDS)
-          .exceptionally(error -> {
-            subscription.cancel();
-            return null;
-          });
+      body.exceptionally(error -> {
+        subscription.cancel();
+        return null;
+      });
+      watch();
     }
+  }
+
+  private void watch() {
+    body.copy()
+        .orTimeout(silence.leftMs(), TimeUnit.MILLISECONDS)
+        .exceptionally(error -> {
+          if (silence.leftMs() <= 0) {
+            body.completeExceptionally(error);
+          } else if (!body.isDone()) {
+            watch();
+          }
+          return null;
+        });
   }
 
   @Override
@@ -54,6 +67,7 @@ final class TimedBody implements HttpResponse.BodySubscriber<byte[]> {
       for (ByteBuffer chunk : received) {
         byte[] bytes = new byte[chunk.remaining()];
         chunk.get(bytes);
+        silence.noteMoved(bytes.length);
         append(bytes);
       }
     } catch (IOException e) {

@@ -1,12 +1,8 @@
 package example.pawl.internal.function;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import example.pawl.StepException;
 import example.pawl.function.WorkflowCodeException;
 import example.pawl.internal.Json;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -19,18 +15,15 @@ final class Excess {
           "reply", "the reply to an update",
           "attributes", "the change of the attributes");
 
-  /** A turn has up to 2 MiB, and other members too. */
-  private static final int OUTPUT_BYTES_MAX = (2 << 20) - (64 << 10);
-
-  private static final int VALUE_BYTES_MAX = 1 << 20;
-  private static final int VALUE_PARTS_MAX = 131_072;
+  private static final int VALUE_BYTES_MAX = 64 << 20;
+  private static final int TURN_BYTES_MAX = VALUE_BYTES_MAX + (1 << 20);
 
   private Excess() {}
 
   static void checkJobInput(String operation, byte[] json) {
     String cause;
-    if (json.length > VALUE_PARTS_MAX && isTooLarge(Values.parse(json))) {
-      cause = "more than 1 MiB or 131,072 values; pass large data by reference";
+    if (json.length > VALUE_BYTES_MAX) {
+      cause = excess(json.length);
     } else if (Json.repair(json) != json) {
       cause = "a string that is cut inside a character; cut text between characters";
     } else {
@@ -41,30 +34,15 @@ final class Excess {
     throw new StepException("validation", detail).status(400).title("Undeliverable input");
   }
 
-  /** Compares a lower bound, because a replay must repeat every value that a cluster has stored. */
-  private static boolean isTooLarge(JsonNode value) {
-    List<JsonNode> nodes = new ArrayList<>(List.of(value));
-    long size = 0;
-    long keys = 0;
-    for (int i = 0; i < nodes.size(); i++) {
-      JsonNode node = nodes.get(i);
-      size += node.isString() ? node.asString().getBytes(UTF_8).length : 0;
-      for (String key : node.propertyNames()) {
-        size += key.getBytes(UTF_8).length;
-        keys++;
-      }
-      nodes.addAll(node.values());
-    }
-
-    long parts = nodes.size() + keys;
-    return parts > VALUE_PARTS_MAX || size + parts > VALUE_BYTES_MAX;
+  private static String excess(int bytes) {
+    return bytes + " bytes, and the limit is 64 MiB; store the data in a file";
   }
 
   /** Completes a return. Without an output, the cluster fails a job, and stops other functions. */
   static ObjectNode withOutput(ObjectNode command, byte[] json) {
     String cause;
-    if (json.length > OUTPUT_BYTES_MAX) {
-      cause = json.length + " bytes, and the limit is 1 MiB; pass large data by reference";
+    if (json.length > VALUE_BYTES_MAX) {
+      cause = excess(json.length);
     } else if (Json.repair(json) != json) {
       cause = "a string that is cut inside a character; cut text between characters";
     } else {
@@ -73,7 +51,12 @@ final class Excess {
     return command.put("undeliverable", "the output of the function has " + cause);
   }
 
-  static WorkflowCodeException ofTurn(JsonNode turn, int turnBytes) {
+  /** Throws if no request can carry the turn. */
+  static void checkTurn(JsonNode turn, int turnBytes) {
+    if (turnBytes <= TURN_BYTES_MAX) {
+      return;
+    }
+
     JsonNode culprit = turn;
     for (JsonNode event : turn.path("events")) {
       if (Json.write(event).length > turnBytes / 2) {
@@ -88,13 +71,8 @@ final class Excess {
                 ? "the input of " + culprit.get("name").asString()
                 : "the function's turn");
     String place = culprit.has("source") ? culprit.get("source").asString() + ": " : "";
-    return new WorkflowCodeException(
-        place
-            + subject
-            + " has "
-            + Json.write(culprit).length
-            + " bytes, and the limit is 1 MiB; pass large data by reference, and retry",
-        null);
+    throw new WorkflowCodeException(
+        place + subject + " has " + excess(Json.write(culprit).length) + ", and retry", null);
   }
 
   static String ofState(int bytes) {

@@ -27,7 +27,6 @@ import tools.jackson.databind.JsonNode;
  */
 public final class Host {
   private static final long LONG_RUN_TURNS = 10_000;
-  private static final int TURN_BYTES_MAX = 2 << 20;
   private static final int DEFECTS_MAX = 1000;
 
   /** The worker's options for functions. */
@@ -242,9 +241,7 @@ public final class Host {
       return null;
     }
     byte[] json = Json.write(turn);
-    if (json.length > TURN_BYTES_MAX) {
-      throw Excess.ofTurn(turn, json.length);
-    }
+    Excess.checkTurn(turn, json.length);
     if (run.execution.number() == LONG_RUN_TURNS) {
       Failures.LOG.log(
           Level.WARNING,
