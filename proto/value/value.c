@@ -4,8 +4,9 @@
 #include "proto/value/value_head.h"
 #include "proto/value/value_scalar.h"
 
+/* No value of that size has so many nodes. The count only bounds the work for YAML's aliases. */
 const struct value_limits value_limits_default = {
-    .bytes_max = VALUE_BYTES_MAX, .depth_max = VALUE_DEPTH_MAX, .nodes_max = UINT32_MAX};
+    .bytes_max = VALUE_BYTES_MAX, .depth_max = VALUE_DEPTH_MAX, .nodes_max = VALUE_BYTES_MAX + 1};
 const struct bytes value_null = {(const uint8_t[]){0xc0}, 1};
 const struct bytes value_empty_map = {(const uint8_t[]){0x80}, 1};
 

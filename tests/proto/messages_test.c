@@ -127,10 +127,9 @@ static void test_messages_carry_each_of_their_fields(void **state)
     every_schema(every_field_travels);
 }
 
-/* Many payloads are inside an answer, each with as many values as one may have. */
-static void test_answer_may_have_more_values_than_a_payload(void **state)
+static void test_only_bytes_limit_the_values_of_a_message(void **state)
 {
-    enum { COUNT = VALUE_BYTES_MAX * 2 };
+    enum { COUNT = DENSE_VALUE_NODES * 2 };
     struct buffer answer = {0}, encoded = {0};
     struct arena arena = {0};
     struct msg_response out;
@@ -145,12 +144,12 @@ static void test_answer_may_have_more_values_than_a_payload(void **state)
                      PAWL_OK);
     assert_int_equal(out.answer.size, answer.size);
 
-    const struct msg_start too_many = {.definition = BYTES_LITERAL("one"),
-                                       .input = buffer_bytes(&answer)};
+    const struct msg_start dense = {.definition = BYTES_LITERAL("one"),
+                                    .input = buffer_bytes(&answer)};
     buffer_reset(&encoded);
-    codec_encode(&schema_start, &too_many, &encoded);
+    codec_encode(&schema_start, &dense, &encoded);
     assert_int_equal(codec_decode(&schema_start, buffer_bytes(&encoded), &arena, &start, NULL),
-                     PAWL_E_LIMIT);
+                     PAWL_OK);
     buffer_done(&answer);
     buffer_done(&encoded);
     arena_done(&arena);
@@ -161,7 +160,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_messages_are_sound_and_documented),
         cmocka_unit_test(test_messages_carry_each_of_their_fields),
-        cmocka_unit_test(test_answer_may_have_more_values_than_a_payload),
+        cmocka_unit_test(test_only_bytes_limit_the_values_of_a_message),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -395,7 +395,7 @@ static void test_yaml_read_of_aliases_past_a_limit_says_where(void **state)
          "- &b [*a,*a,*a,*a,*a,*a,*a,*a,*a]\n- &c [*b,*b,*b,*b,*b,*b,*b,*b,*b]\n"
          "- &d [*c,*c,*c,*c,*c,*c,*c,*c,*c]\n- &e [*d,*d,*d,*d,*d,*d,*d,*d,*d]\n"
          "- &f [*e,*e,*e,*e,*e,*e,*e,*e,*e]\n- &g [*f,*f,*f,*f,*f,*f,*f,*f,*f]\n",
-         "", 0, 6},
+         "", 0, 7},
         {"- &a {b: [1,2,3,4,5,6,7,8,9,0,1,2,3,4,5,6,7,8,9,0]}\n", "- {b: 0, <<: *a}\n", 50000, 0},
         {"- &a b\n", "- &a b\n", 1100, 1025},
     };

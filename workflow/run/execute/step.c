@@ -126,7 +126,7 @@ static bool brings_large_value(const struct run *run, const struct step_row *ste
     const bool reads_turns = run->row.member_bytes > 0 && run->row.code.count > 0 &&
                              run->definition != NULL &&
                              bytes_equal(step->type, run->definition->tasks[CODE_TURN]->call_type);
-    return reads_turns || value_has_handle(arguments);
+    return reads_turns || value_has_handle(arguments) || value_is_dense(arguments);
 }
 
 enum pawl_error wf_step_give(struct decide *decide, struct run *run, struct bytes arguments,
