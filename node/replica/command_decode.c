@@ -107,6 +107,20 @@ static enum pawl_error deploy_decode(const struct msg_request *request, struct a
     return codec_decode(&schema_deploy, request->body, arena, &out->deploy, NULL);
 }
 
+static enum pawl_error task_decode(const struct msg_request *request, struct arena *arena,
+                                   struct command *out)
+{
+    out->kind = CMD_TASK;
+    return codec_decode(&schema_task_act, request->body, arena, &out->task, NULL);
+}
+
+static enum pawl_error publish_decode(const struct msg_request *request, struct arena *arena,
+                                      struct command *out)
+{
+    out->kind = CMD_PUBLISH;
+    return codec_decode(&schema_publish, request->body, arena, &out->publish, NULL);
+}
+
 static enum pawl_error control_decode(const struct msg_request *request, struct arena *arena,
                                       struct command *out)
 {
@@ -146,8 +160,7 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
     case REQUEST_TASK:
     case REQUEST_OPEN_TASK:
     case REQUEST_REQUESTER_ACT:
-        out->kind = CMD_TASK;
-        return codec_decode(&schema_task_act, request->body, arena, &out->task, NULL);
+        return task_decode(request, arena, out);
     case REQUEST_DEPLOY:
         return deploy_decode(request, arena, out);
     case REQUEST_UNDEPLOY:
@@ -187,8 +200,7 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
     case REQUEST_PUBLISH_AT:
     case REQUEST_SIGNAL:
     case REQUEST_SIGNAL_REUSE:
-        out->kind = CMD_PUBLISH;
-        return codec_decode(&schema_publish, request->body, arena, &out->publish, NULL);
+        return publish_decode(request, arena, out);
         REQUESTS_READ(REQUEST_CASE)
         REQUESTS_OF_NODE(REQUEST_CASE)
         REQUESTS_OF_CLUSTER(REQUEST_CASE)

@@ -65,6 +65,53 @@ def test_sessions(test):
     assert whoami(gateway).status == 401
 
 
+def test_a_copy_of_the_cookie_ends_with_the_session(test):
+    key = test.write('cookie-key', 'k' * 32)
+    gateway = open_shop(test, '--cookie-key', key)
+    other = Gateway(test, '--cookie-key', key).start()
+    token = token_of(test, 'ada', 'read', 'shop')
+
+    def session():
+        return {'Cookie': log_in(gateway, token).split(';')[0], 'Origin': gateway.url}
+
+    def statuses(headers):
+        return {through.get(path, token=None, headers=headers).status
+                for through in (gateway, other) for path in ('/v1/whoami', '/v1/cluster')}
+
+    def log_out(headers):
+        return gateway.delete('/v1/login', token=None, headers=headers)
+
+    oldest, laptop, phone = session(), session(), session()
+    assert statuses(laptop) == {200}
+    cursor = gateway.get(f'{SHOP}/events?after=now').json['next']
+    waiting = other.send('GET', f'{SHOP}/events?after={cursor}', token=None,
+                         headers={**laptop, 'Prefer': 'wait=50'})
+    other.wait_parked(1)
+    assert [log_out(laptop).status for _ in range(2)] == [204, 204]
+    assert waiting.response().status == 401
+    assert (statuses(laptop), statuses(phone), statuses(oldest)) == ({401}, {200}, {200})
+    assert gateway.get('/v1/whoami', token=token).status == 200
+
+    # The cluster lists 64 sessions of a credential, and then ends the ones before them too.
+    for _ in range(64):
+        assert log_out(session()).status == 204
+    test.nodes[0].kill()
+    test.nodes[0].start()
+    assert (statuses(laptop), statuses(oldest), statuses(session())) == ({401}, {401}, {200})
+
+    last = session()
+    test.pawl_ok('auth', 'delete', 'ada')
+    assert log_out(last).status == 204
+
+
+def test_a_logout_that_the_cluster_cannot_record_says_so(test):
+    gateway = open_shop(test, '--timeout', '1s')
+    headers = {'Cookie': log_in(gateway, gateway.token).split(';')[0], 'Origin': gateway.url}
+    test.nodes[0].kill()
+    answer = gateway.delete('/v1/login', token=None, headers=headers)
+    assert answer.status >= 500 and 'Max-Age=0' in answer.headers['Set-Cookie']
+
+
 def test_the_cookie(test):
     key = test.write('cookie-key', 'k' * 32)
     gateway = open_shop(test, '--cookie-key', key, '--session-ttl', '90m')

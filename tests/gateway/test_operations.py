@@ -409,6 +409,21 @@ def preview_what_a_cancel_leaves(api):
     assert api.getRun(run=run)['status'] == 'waiting'
 
 
+def preview_a_cancel_that_pauses(api):
+    api.deploy("""
+        document: {dsl: 1.0.3, namespace: shop, name: loan, version: 1.0.0}
+        do: [lend: {call: loan.lend, metadata: {pawl: {compensate: {call: loan.recall}}}}]
+        """)
+    run = api.start('loan', 'loan')
+    serve(api, 'loan.lend', outcome='failed', error={'effect': 'unknown', 'retryable': False})
+    preview = api.cancelRun({'dryRun': True}, run=run)
+    assert (preview['cancelling'], preview['undecidedCompensations']) == (True, 1)
+
+    listed, = api.listWorkflows(q=f'@run = {run}', details=True)['workflows']
+    assert listed['errors'][0]['effect'] == 'unknown'
+    api.terminateRun({}, run=run)
+
+
 def leave_unknown_outcomes(api):
     api.deploy("""
         document: {dsl: 1.0.3, namespace: shop, name: doubt, version: 1.0.0,
@@ -611,6 +626,7 @@ do: [ { function: { call: pawl.code } } ]
     run = api.start('tally', 'tally', baggage='tenant=acme')
     error = {'retryable': False, 'data': {'changedArguments': [{'digest': 'a' * 16}]}}
     worker.report(worker.take(), outcome='failed', error=error)
+    assert api.explainRun(run=run)['waits'][0]['failedFunction'] == {}
     api.retryRun({'acceptArguments': True}, run=run)
     first = worker.take()
     events = [{'input': 'start'}, {'command': 'step', 'id': 1, 'source': 'tally.py:3'}]
@@ -634,6 +650,14 @@ do: [ { function: { call: pawl.code } } ]
     worker.report(worker.take(), turn=turn)
     assert api.getWorkflow(workflowId='tally')['oversizedState'] > 20_000
     api.terminateWorkflow({}, workflowId='tally')
+
+    run = api.start('tally', 'failing')
+    events = [{'input': 'start'}, {'command': 'sleep', 'id': 1, 'until': 1, 'source': 'tally.py:3'},
+              {'command': 'fail', 'error': {'detail': 'no'}}]
+    worker.report(worker.take(), turn={'number': 1, 'rules': 2, 'events': events})
+    assert api.explainRun(run=run)['waits'][0]['failedFunction'] == {
+        'lastOperation': 'sleep', 'source': 'tally.py:3'}
+    api.deleteRun(run=run)
     worker.leave()
 
 
@@ -965,6 +989,7 @@ def test_every_operation(test):
     state_consequences(api)
     cancel_too_late(api)
     preview_what_a_cancel_leaves(api)
+    preview_a_cancel_that_pauses(api)
     submit_and_reassign(api)
     call_the_rest_with_examples(api)
     pass_a_file(api)

@@ -1,4 +1,5 @@
 """pawl sso behind a gateway, with a scripted provider: tokens, logins, rotation and outages."""
+import copy
 import pathlib
 import re
 import secrets
@@ -183,6 +184,22 @@ def test_each_token_has_its_own_permissions_and_logins_share_theirs(test):
     assert phone.log_in(provider, 'bob', groups=[]) == '/inbox?login=sso-denied'
     wait_until('the session to end', lambda: laptop.whoami().status == 401)
     assert laptop.follow('/v1/sso/logout') == '/'
+
+
+def test_a_later_login_revives_no_session_that_has_logged_out(test):
+    provider = Provider(test).start()
+    sso, gateway = open_shop(test, provider, login=login_of())
+    sso.wait_ready()
+    laptop, copied = Browser(gateway), Browser(gateway)
+    laptop.log_in(provider, 'till')
+    copied.cookies = copy.deepcopy(laptop.cookies)
+    expect(copied.whoami(), 200)
+
+    expect(laptop.request('DELETE', '/v1/login'), 204)
+    expect(copied.whoami(), 401)
+    laptop.log_in(provider, 'till')
+    expect(laptop.whoami(), 200)
+    expect(copied.whoami(), 401)
 
 
 def test_a_list_of_groups_is_read_as_meant(test):

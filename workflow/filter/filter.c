@@ -5,6 +5,7 @@
 
 #include "proto/base/utf8.h"
 #include "workflow/definition/clauses/task.h"
+#include "workflow/filter/error_group.h"
 #include "workflow/filter/run_state.h"
 #include "workflow/filter/status.h"
 #include "workflow/filter/words.h"
@@ -139,15 +140,25 @@ static bool is_at_task(const struct filter *filter, const struct filtered *run)
     return false;
 }
 
+static bool id_matches(const struct filter *filter, uint64_t id)
+{
+    char text[17];
+    snprintf(text, sizeof text, "%016llx", (unsigned long long)id);
+    return text_matches(filter, bytes_string(text));
+}
+
 static bool has_cause(const struct filter *filter, const struct filtered *run)
 {
     const uint64_t *causes = run->causes.elements;
-    for (size_t i = 0; i < run->causes.count; i++) {
-        char text[17];
-        snprintf(text, sizeof text, "%016llx", (unsigned long long)causes[i]);
-        if (text_matches(filter, bytes_string(text)))
+    for (size_t i = 0; i < run->causes.count; i++)
+        if (id_matches(filter, causes[i]))
             return true;
-    }
+
+    /* A pattern that a batch has stored must not come to match failed runs. */
+    const struct grouped_error *errors = run->errors.elements;
+    for (size_t i = 0; i < run->errors.count && !filter->is_beginning; i++)
+        if (id_matches(filter, errors[i].group))
+            return true;
     return false;
 }
 
@@ -299,7 +310,7 @@ enum pawl_error filter_details_find(const struct filter *filter, const struct ch
     if (filter_has_subject(filter, OF_ERROR))
         TRY(run_error_find(rows, run->id, run->row, &run->error));
     if (filter_has_subject(filter, OF_CAUSE))
-        TRY(run_causes_find(rows, run->id, run->row, &run->causes));
+        TRY(run_causes_find(rows, run->id, run->row, &run->causes, &run->errors));
     if (id128_is_none(run->row->parent.run) || !filter_has_subject(filter, OF_PARENT))
         return PAWL_OK;
     const enum pawl_error error = find_header(rows, run->row->parent.run, &parent);

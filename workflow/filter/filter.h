@@ -86,6 +86,7 @@ struct filtered {
     struct bytes parent_id; /* for OF_PARENT: its workflow ID, if it is in the same namespace */
     struct bytes error;     /* for OF_ERROR */
     struct list causes;     /* for OF_CAUSE: uint64_t */
+    struct list errors;     /* for OF_CAUSE: struct grouped_error */
 };
 bool filter_wants(const struct filter *filter, const struct filtered *run);
 /* It asks for attributes. */

@@ -2,6 +2,7 @@
 
 #include "proto/base/utf8.h"
 #include "proto/value/value.h"
+#include "workflow/filter/error_group.h"
 #include "workflow/rows/values/patch.h"
 
 enum { MESSAGE_BYTES_MAX = 500 };
@@ -30,19 +31,25 @@ static uint32_t open_incident(const struct run_row *row)
 }
 
 enum pawl_error run_causes_find(const struct changes *rows, struct id128 run,
-                                const struct run_row *row, struct list *causes_out)
+                                const struct run_row *row, struct list *causes_out,
+                                struct list *errors_out)
 {
     const struct token_row *tokens = row->tokens.elements;
     const uint32_t own[] = {row->is_quarantined ? row->incident_last : 0, row->question_incident};
     const size_t place_count = row->tokens.count + sizeof own / sizeof own[0];
-    *causes_out = (struct list){NULL, 0};
-    if (open_incident(row) == 0)
+    const bool has_failed = row->status == RUN_FAULTED && row->result != 0;
+    *causes_out = *errors_out = (struct list){NULL, 0};
+    if (open_incident(row) == 0 && !has_failed)
         return PAWL_OK;
 
     uint64_t *causes = arena_array(rows->arena, 2 * place_count, sizeof *causes);
-    if (causes == NULL)
+    struct grouped_error *errors = arena_array(rows->arena, place_count, sizeof *errors);
+    if (causes == NULL || errors == NULL)
         return PAWL_E_NO_MEMORY;
     causes_out->elements = causes;
+    errors_out->elements = errors;
+    if (has_failed)
+        return grouped_error_of_failure(rows, run, row, &errors[errors_out->count++]);
 
     for (size_t i = 0; i < place_count; i++) {
         const uint32_t number =
@@ -55,6 +62,8 @@ enum pawl_error run_causes_find(const struct changes *rows, struct id128 run,
         const uint64_t cause = incident_cause(row->definition, &incident);
         causes[causes_out->count++] = cause;
         causes[causes_out->count++] = incident_error_cause(cause, &incident);
+        TRY(grouped_error_of_incident(rows, run, row, number, &incident,
+                                      &errors[errors_out->count++]));
     }
     return PAWL_OK;
 }

@@ -144,7 +144,7 @@ static const struct allowed unknown_step = {
 };
 
 static const struct allowed incident_error = {
-    .shown = "cause,count,workflowId,type,status",
+    .shown = "cause,count,workflowId,task,type,status,effect",
     .masked = "detail",
     .label = "type",
 };
@@ -181,6 +181,7 @@ static const struct allowed listed_run = {
     .shown = "namespace,workflowId,run,definition,version,status,startedAt,endedAt,tasks,"
              "unknownKeys,parent",
     .masked = "errorMessage",
+    .nested = {{"errors", &incident_error}},
 };
 
 static const struct allowed task_count = {.shown = "task,open,faulted,incidents,compensating"};
@@ -228,7 +229,7 @@ static const struct allowed wait = {
                {"repairs,choices", &repair},
                {"doubt", &doubt},
                {"runtimeChange", &runtime_change},
-               {"workers", &allowed_everything}},
+               {"workers,failedFunction", &allowed_everything}},
 };
 
 static const struct allowed explanation = {
@@ -316,6 +317,7 @@ static const struct allowed remark = {.shown = "reason,kind,message,task,title,d
 
 static const struct allowed control_result = {
     .shown = "run,workflowId,status,toUndo,limitAt,children,draining,committed,kept,"
+             "cancelling,undecidedCompensations,"
              "unknownOutcomes,noteCount,deletedChildCount,remainingChildCount,"
              "discardedSignals,discardedCompensations,unsettledChildCount,"
              "renewedCompensations,outdatedCompensations,version,dataUnchecked,"

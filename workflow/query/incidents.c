@@ -26,6 +26,7 @@ struct page {
     struct bytes begin, end; /* keys that are still to be looked at */
     struct bytes others;     /* where those of the next namespace begin */
     bool is_done;
+    struct incident_reader reader;
 };
 
 /* The place behind a page: a key of the table, without its namespace where one is named, as digits.
@@ -116,6 +117,7 @@ static enum pawl_error page_open(struct query *query, const struct msg_incidents
     struct bytes name = {NULL, 0};
     const size_t begin = query->scratch->size;
     *page = (struct page){.namespace_name = wanted->namespace_name,
+                          .reader.query = query,
                           .limit = wanted->limit == 0 ? PAGE_DEFAULT : wanted->limit};
     page->limit = page->limit > PAGE_MAX ? PAGE_MAX : page->limit;
     if (wanted->cause.size > 0 && digits_read(wanted->cause, cause, sizeof cause) != 8)
@@ -185,7 +187,7 @@ static enum pawl_error incidents_add(struct query *query, struct page *page)
         if (!key_stopped_parse(rows[i].key, &stopped))
             return PAWL_E_CORRUPT;
         bool is_selected;
-        TRY(cause_selects(query, be64_get(page->cause.data), &stopped, &is_selected));
+        TRY(cause_selects(&page->reader, be64_get(page->cause.data), &stopped, &is_selected));
         if (is_selected) {
             pack_map(query->scratch, 10);
             TRY(incident_pack(query, &stopped));
@@ -249,9 +251,13 @@ enum pawl_error query_incidents(struct query *query, struct bytes body, struct b
     struct page page;
     TRY(page_open(query, &wanted, &page));
     const size_t begin = out->size;
-    while (!page.is_done && page.count < page.limit && page.looked_at < LOOKED_AT_MAX &&
+    enum pawl_error error = PAWL_OK;
+    while (error == PAWL_OK && !page.is_done && page.count < page.limit &&
+           page.looked_at < LOOKED_AT_MAX &&
            (wanted.cause.size > 0 || out->size - begin < CAUSES_BYTES_MAX))
-        TRY(wanted.cause.size > 0 ? incidents_add(query, &page) : cause_add(query, &page));
+        error = wanted.cause.size > 0 ? incidents_add(query, &page) : cause_add(query, &page);
+    arena_done(&page.reader.arena);
+    TRY(error);
     if (out->size > begin)
         TRY(query_answer_take(query, begin, &elements));
     pack_map(out, 2);

@@ -12,6 +12,7 @@
 #include "workflow/definition/read/node.h"
 #include "workflow/definition/read/problem.h"
 #include "workflow/query/advice.h"
+#include "workflow/query/code/failure_place.h"
 #include "workflow/query/repairs.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/scan/loops.h"
@@ -89,6 +90,7 @@ static const struct field wait_fields[] = {
     FIELD(struct wait, overdue_us, 115, FIELD_U64),
     FIELD(struct wait, overdue_repairs, 116, FIELD_BINARY),
     FIELD(struct wait, overdue_choices, 117, FIELD_BINARY),
+    FIELD(struct wait, function, 118, FIELD_BINARY),
 };
 static const struct schema schema_wait = SCHEMA("wait", struct wait, wait_fields);
 
@@ -160,7 +162,8 @@ static enum pawl_error incident_tell(struct search *search, uint32_t number, str
     wait->due_us = clean_up_due_us(&search->run->row);
     if (bytes_equal(incident.kind, BYTES_LITERAL("compensation-exhausted")))
         wait->help = HELP_UNDO;
-    return PAWL_OK;
+    return failure_place_find(search->query, search->run, search->definition, wait->task,
+                              &wait->function);
 }
 
 /* It may be a limit that keeps it from all workers. */
@@ -709,6 +712,8 @@ static enum pawl_error failure_tell(struct search *search)
     wait->has_response = has_response(fault);
     TRY(wf_problem_summary(search->query->arena, &problem, &wait->detail));
     wait->since_us = row->ended_us;
+    TRY(failure_place_find(search->query, search->run, search->definition, wait->task,
+                           &wait->function));
     const uint32_t count = wf_owed_work(row).counts[OWED_SIGNALS];
     char text[48];
     snprintf(text, sizeof text, "; it holds %u unconsumed signal%s", count, count == 1 ? "" : "s");

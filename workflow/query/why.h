@@ -61,6 +61,7 @@ struct wait {
     struct bytes task;      /* pointer */
     struct bytes type;      /* of its step */
     struct bytes source;    /* the line of a function that has started it; may be empty */
+    struct bytes function;  /* a map from code/failure_place.h, if its own code has failed */
     uint32_t operation;     /* of a function, which is then its only item; 0: none */
     bool is_for_signal;     /* WAIT_FOR_EVENT: the function itself waits, for a signal */
     uint32_t step, attempt; /* of WAIT_FOR_RETRY: the next one */

@@ -774,6 +774,7 @@ static void fields_pack(struct buffer *out, const struct wait *wait)
     pack_optional_string(out, "task", wait->task);
     pack_optional_string(out, "type", wait->type);
     pack_optional_string(out, "source", wait->source);
+    pack_optional_value(out, "failedFunction", wait->function);
     pack_optional_string(out, "by", wait->by);
     pack_optional_string(out, "effect", bytes_string(step_effect_name(wait->effect)));
     pack_optional_flag(out, "harmless", wait->is_harmless);

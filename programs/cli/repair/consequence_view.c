@@ -27,7 +27,7 @@ void consequences_print(struct bytes answer)
         is_renewable |= value_map_is_true(each, BYTES_LITERAL("renewable"));
 
         if (is_kind(each, "input-changed") || is_kind(each, "deadline-expired") ||
-            is_kind(each, "value-missing"))
+            is_kind(each, "value-missing") || is_kind(each, "approval-skipped"))
             fputs("warning: ", stdout);
         text_print(stdout, value_map_string(each, BYTES_LITERAL("message")));
         if (due.size > 0 && !is_kind(each, "deadline-expired"))

@@ -15,11 +15,14 @@
 #include "proto/value/value.h"
 #include "workflow/definition/read/node.h"
 
-/* Packs a row with the first line of its detail. `pawl incident show` prints the other lines. */
-static void line_pack(struct bytes row, struct buffer *out)
+/* Packs a row with the first line of its detail. `pawl incident show` prints the other lines.
+ * `kind` is for a row that has none, and may be NULL. */
+static void line_pack(struct bytes row, const char *kind, struct buffer *out)
 {
     struct node_pairs pairs = node_pairs_of(row);
-    pack_map(out, pairs.left);
+    pack_map(out, pairs.left + (kind != NULL));
+    if (kind != NULL)
+        pack_pair_string(out, "kind", bytes_string(kind));
     for (struct node_pair pair; node_pair_next(&pairs, &pair);) {
         struct bytes text;
         pack_string(out, pair.key);
@@ -35,6 +38,52 @@ static void line_pack(struct bytes row, struct buffer *out)
     }
 }
 
+static int64_t integer_of(struct bytes row, const char *key)
+{
+    int64_t number;
+    return value_integer(value_map_part(row, bytes_string(key)), &number) ? number : 0;
+}
+
+/* Two groups can have the same message, so the line has what else tells them apart. */
+static void error_line_pack(struct bytes error, struct buffer *out)
+{
+    const struct bytes effect = value_map_string(error, BYTES_LITERAL("effect"));
+    char status[24] = "", kind[64];
+    if (integer_of(error, "status") != 0)
+        snprintf(status, sizeof status, "%lld ", (long long)integer_of(error, "status"));
+    snprintf(kind, sizeof kind, "%s%s%.*s", status, effect.size > 0 ? "effect " : "",
+             TEXT_OF(effect));
+    line_pack(error, kind, out);
+}
+
+/* Packs a line for what a list leaves out, if anything, and returns the number of lines. */
+static uint32_t rest_pack(int64_t count, const char *detail, struct buffer *out)
+{
+    if (count <= 0)
+        return 0;
+    pack_map(out, 2);
+    pack_pair_unsigned(out, "count", (uint64_t)count);
+    pack_pair_string(out, "detail", bytes_string(detail));
+    return 1;
+}
+
+/* Packs a line for each message of a group that has several, and returns their number. */
+static uint32_t message_lines_pack(struct bytes error, struct buffer *out)
+{
+    struct node_elements messages =
+        node_elements_of(value_map_part(error, BYTES_LITERAL("messages")));
+    const uint32_t line_count = messages.left;
+    int64_t rest = integer_of(error, "count");
+    if (line_count <= 1)
+        return 0;
+
+    for (struct bytes message; node_element_next(&messages, &message);) {
+        line_pack(message, NULL, out);
+        rest -= integer_of(message, "count");
+    }
+    return line_count + rest_pack(rest, "with other IDs or numbers", out);
+}
+
 /* Packs the lines of a cause, and returns their number. A cause with several errors has no example
  * of its own, which would seem to stand for all of them. */
 static uint32_t cause_lines_pack(struct bytes cause, struct buffer *out)
@@ -44,9 +93,10 @@ static uint32_t cause_lines_pack(struct bytes cause, struct buffer *out)
     enum { SHARED_COUNT = sizeof shared / sizeof shared[0] };
     struct node_elements errors = node_elements_of(value_map_part(cause, BYTES_LITERAL("errors")));
     const uint32_t error_count = errors.left;
+    struct bytes error;
     if (error_count <= 1) {
-        line_pack(cause, out);
-        return 1;
+        line_pack(cause, NULL, out);
+        return 1 + (node_element_next(&errors, &error) ? message_lines_pack(error, out) : 0);
     }
 
     pack_map(out, SHARED_COUNT + 1);
@@ -57,9 +107,14 @@ static uint32_t cause_lines_pack(struct bytes cause, struct buffer *out)
     }
     pack_pair_string(out, "detail", BYTES_LITERAL("several errors, the most frequent first:"));
 
-    for (struct bytes error; node_element_next(&errors, &error);)
-        line_pack(error, out);
-    return 1 + error_count;
+    uint32_t line_count = 1 + error_count;
+    int64_t rest = integer_of(cause, "count");
+    while (node_element_next(&errors, &error)) {
+        error_line_pack(error, out);
+        line_count += message_lines_pack(error, out);
+        rest -= integer_of(error, "count");
+    }
+    return line_count + rest_pack(rest, "with other errors", out);
 }
 
 static void causes_print(struct bytes answer)

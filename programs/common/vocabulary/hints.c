@@ -50,9 +50,11 @@ static const struct {
      "pass --keep-approved or --change-approved; --dry-run shows the values"},
     {REASON_MIGRATION_CHANGES_INPUT, NULL, "pass --accept if the task is meant to read that data"},
     {REASON_MIGRATION_LACKS_DATA, NULL, "use pawl wf set with --variables or --input"},
-    {REASON_MIGRATION_LEAVES_EMPTY, NULL, "pass the value with --variables, or --leave-empty"},
+    {REASON_MIGRATION_LEAVES_EMPTY, NULL,
+     "pass --variables '{\"request\": {\"KEY\": VALUE}}'; --dry-run --leave-empty lists all such "
+     "fields"},
     {REASON_MIGRATION_SKIPS_APPROVAL, NULL,
-     "pass --skip-approvals, or let the run finish in its version"},
+     "pass --skip-approvals; with --dry-run, that lists all such approvals"},
     {REASON_NODE_DRAINED, NULL, "pawl node resume NODE ends the drain"},
     {REASON_NODE_IN_MAINTENANCE, NULL, "pawl node resume NODE ends the maintenance"},
     {REASON_NOTHING_TO_SET, NULL, "pass --variables or --input"},

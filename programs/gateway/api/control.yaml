@@ -455,6 +455,12 @@ components:
           description: In a dry run of a cancel, the run's completed writes that nothing reverses.
           items: {$ref: '#/components/schemas/LastingWork'}
         lastingWorkPartial: {type: boolean, description: Only a part of the history was searched.}
+        cancelling:
+          type: boolean
+          description: The run ends as cancelled once it has cleaned up and compensated.
+        undecidedCompensations:
+          type: integer
+          description: With `cancelling`, how often it first pauses to ask whether a step happened.
       example:
         workflowId: order-17
         run: &id 019b5a3e-7c00-7d31-9d2b-5a0c6d1f7e42
@@ -469,10 +475,11 @@ components:
           type: string
           description: >-
             `deadline-expired`, `deadline-renewed`, `deadline-kept`, `value-changed`, `value-kept`,
-            `value-missing`, `value-outdated`, or in a diff or a dry run `input-changed`.
+            `value-missing`, `value-outdated`, `approval-skipped`, or in a diff or a dry run
+            `input-changed`.
         message: {type: string}
         task: {type: string, description: The path in the new version. The workflow has none.}
-        title: {type: string, description: The title of the value in `onMigrate`.}
+        title: {type: string, description: The title of the value or of the approval.}
         dueAt: {type: string, format: date-time, description: The deadline after the migration.}
         renewable: {type: boolean, description: '`renewDeadlines` would apply the new deadline.'}
     LastingWork:

@@ -168,7 +168,7 @@ components:
           items: {$ref: '#/components/schemas/IncidentError'}
     IncidentError:
       type: object
-      description: The incidents of a cause whose errors have the same type, status and title.
+      description: The incidents of a cause whose errors differ only in IDs and numbers.
       required: [cause, count, detail, workflowId]
       properties:
         cause: {type: string, description: Selects these incidents wherever a cause is accepted.}
@@ -178,6 +178,31 @@ components:
         type: {type: string, description: Absent if the incidents have no recorded error.}
         status: {type: integer}
         title: {type: string}
+        effect: &effect
+          type: string
+          description: '`none`, `unknown` or `done`. Absent unless a step has failed.'
+        messages:
+          type: array
+          description: The first ten distinct details.
+          items: {$ref: '#/components/schemas/ErrorMessage'}
+    ErrorMessage:
+      type: object
+      required: [detail, count]
+      properties:
+        detail: {type: string}
+        count: {type: integer}
+    RunError:
+      type: object
+      description: The error of a faulted run, or of an open incident.
+      required: [cause, task, detail]
+      properties:
+        cause: {type: string, description: 'The ID of its group, for the query `@cause = ID`.'}
+        task: {type: string}
+        detail: {type: string}
+        type: {type: string}
+        status: {type: integer}
+        title: {type: string}
+        effect: *effect
     IncidentCauseList:
       type: object
       required: [causes, next]

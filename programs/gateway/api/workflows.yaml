@@ -73,7 +73,7 @@ paths:
         - $ref: '#/components/parameters/After'
         - name: details
           in: query
-          description: Add `tasks`, `errorMessage` and `unknownKeys` to each run.
+          description: Add `tasks`, `errorMessage`, `errors` and `unknownKeys` to each run.
           schema: {type: boolean}
       responses:
         '200':
@@ -424,6 +424,10 @@ components:
             With `details`, up to 4,096 idempotency keys of steps with unknown outcomes, including
             those of its descendants in this namespace, and of its own failed compensations.
           items: {type: string}
+        errors:
+          type: array
+          description: With `details`, one error for each of up to 20 groups that the run is in.
+          items: {$ref: '#/components/schemas/RunError'}
     WorkflowList:
       type: object
       required: [workflows, next, fullScan]
@@ -736,6 +740,13 @@ components:
           description: >-
             When the deadline of the workflow, or of its failed child, passed. `repairs` then omits
             those that continue the run, and `choices` has them with `renewDeadline`.
+        failedFunction: {$ref: '#/components/schemas/FailedFunction'}
+    FailedFunction:
+      type: object
+      description: The code of a function has failed, and not one of its steps.
+      properties:
+        lastOperation: {type: string, description: The name of the last one that it has started.}
+        source: {type: string, description: The line of that operation.}
     Doubt:
       type: object
       description: The facts of a `doubtful-value` incident.

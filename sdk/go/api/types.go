@@ -77,14 +77,15 @@ type Consequence struct {
 	// The deadline after the migration.
 	DueAt *time.Time `json:"dueAt,omitempty"`
 	// "deadline-expired", "deadline-renewed", "deadline-kept", "value-changed", "value-kept",
-	// "value-missing", "value-outdated", or in a diff or a dry run "input-changed".
+	// "value-missing", "value-outdated", "approval-skipped", or in a diff or a dry run
+	// "input-changed".
 	Kind    string `json:"kind"`
 	Message string `json:"message"`
 	// "renewDeadlines" would apply the new deadline.
 	Renewable bool `json:"renewable,omitempty"`
 	// The path in the new version. The workflow has none.
 	Task string `json:"task,omitempty"`
-	// The title of the value in "onMigrate".
+	// The title of the value or of the approval.
 	Title string `json:"title,omitempty"`
 }
 
@@ -108,6 +109,8 @@ type ControlResult struct {
 	AwaitedChildren []ChildWorkflow `json:"awaitedChildren,omitempty"`
 	// With "always", the ID of the batch that continues the other runs.
 	Batch string `json:"batch,omitempty"`
+	// The run ends as cancelled once it has cleaned up and compensated.
+	Cancelling bool `json:"cancelling,omitempty"`
 	// In a dry run of a migration, the results of each active batch loop.
 	Collected []CollectedResults `json:"collected,omitempty"`
 	// The cancel came too late for work that a commit has made final. While "draining" is present,
@@ -157,6 +160,8 @@ type ControlResult struct {
 	Tasks []TaskMigration `json:"tasks,omitempty"`
 	// When the first timeout expires. Timeouts continue during a pause.
 	TimeoutAt *time.Time `json:"timeoutAt"`
+	// With "cancelling", how often it first pauses to ask whether a step happened.
+	UndecidedCompensations int64 `json:"undecidedCompensations,omitempty"`
 	// The number of steps with an unknown outcome so far. "why" lists them.
 	UnknownOutcomes int64 `json:"unknownOutcomes,omitempty"`
 	// Deleted children that had pending compensations or unknown outcomes.
@@ -276,6 +281,15 @@ type Explanation struct {
 	// Empty if the run has finished without a failure or an unknown outcome.
 	Waits      []Wait `json:"waits"`
 	WorkflowID string `json:"workflowId"`
+}
+
+// FailedFunction is a schema of the HTTP API. The code of a function has failed, and not one
+// of its steps.
+type FailedFunction struct {
+	// The name of the last one that it has started.
+	LastOperation string `json:"lastOperation,omitempty"`
+	// The line of that operation.
+	Source string `json:"source,omitempty"`
 }
 
 // FeedEvent is a schema of the HTTP API. A history event with its run. Deployments and clock
@@ -956,6 +970,19 @@ type RetryRequest struct {
 	Visit string `json:"visit,omitempty"`
 }
 
+// RunError is a schema of the HTTP API. The error of a faulted run, or of an open incident.
+type RunError struct {
+	// The ID of its group, for the query "@cause = ID".
+	Cause  string `json:"cause"`
+	Detail string `json:"detail"`
+	// "none", "unknown" or "done". Absent unless a step has failed.
+	Effect string `json:"effect,omitempty"`
+	Status int64  `json:"status,omitempty"`
+	Task   string `json:"task"`
+	Title  string `json:"title,omitempty"`
+	Type   string `json:"type,omitempty"`
+}
+
 // RuntimeChange is a schema of the HTTP API. A function has failed on another runtime than
 // that of its last turn. If a member is absent, that SDK has stated no runtime, which may
 // therefore be the same.
@@ -1229,7 +1256,8 @@ type Wait struct {
 	Doubt  *Doubt     `json:"doubt,omitempty"`
 	DueAt  *time.Time `json:"dueAt,omitempty"`
 	// What all attempts of the step did: "none", "unknown" or "done".
-	Effect string `json:"effect,omitempty"`
+	Effect         string          `json:"effect,omitempty"`
+	FailedFunction *FailedFunction `json:"failedFunction,omitempty"`
 	// That effect is unknown and does not matter.
 	Harmless bool `json:"harmless,omitempty"`
 	// The number of the incident in its run.
@@ -1462,6 +1490,8 @@ type WorkflowSummary struct {
 	Definition string     `json:"definition"`
 	// With "details", the first 500 bytes of the error of a faulted run, or of an open incident.
 	ErrorMessage string `json:"errorMessage,omitempty"`
+	// With "details", one error for each of up to 20 groups that the run is in.
+	Errors []RunError `json:"errors,omitempty"`
 	// Null while the run is open.
 	FinishedAt *time.Time `json:"finishedAt"`
 	Namespace  string     `json:"namespace"`

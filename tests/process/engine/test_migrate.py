@@ -155,7 +155,10 @@ def case_a_new_required_field_is_named(test):
     given = _goes_on(test, '--dry-run', '--variables', '{"request": {"centre": "A"}}')
     test.check('a given value needs no warning', given.code == 0 and 'warning' not in given.out,
                given)
-    for answer in (_goes_on(test, '--dry-run'), _goes_on(test)):
+    asked = _goes_on(test, '--dry-run')
+    test.check('the dry run asks', asked.code != 0 and "requires 'Cost centre'" in asked.err and
+               '--leave-empty' in asked.err, asked)
+    for answer in (_goes_on(test, '--dry-run', '--leave-empty'), _goes_on(test, '--leave-empty')):
         test.check('the empty field is named, with the remedy', answer.code == 0 and
                    "warning: 'Cost centre' is required" in answer.out and
                    '--variables' in answer.out and 'Note' not in answer.out, answer)

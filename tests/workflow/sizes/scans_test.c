@@ -117,6 +117,89 @@ static void the_ten_most_frequent_errors_are_counted_over_all_pages(void **state
     assert_json(incidents(part, ".incidents | length"), "22");
 }
 
+static void fail_with(uint32_t number, uint32_t status, enum step_effect effect, const char *detail)
+{
+    start(number);
+    newest_fail((struct msg_fault){
+        .status = status, .detail = bytes_string(detail), .is_final = true, .effect = effect});
+}
+
+static const char *runs_found(const char *query, const char *program)
+{
+    const struct msg_list list = {
+        .namespace_name = space, .query = bytes_string(query), .has_details = true};
+    return driver_ask(REQUEST_FIND, &schema_list, &list, program);
+}
+
+static void errors_differ_by_their_words_but_not_by_their_numbers(void **state)
+{
+    static const char *const details[] = {
+        "account 17 is closed",
+        "account B-4711 is closed",
+        "account ada@example.com is closed",
+        "account +1 (555) 0100 is closed.",
+        "account 17 is closed",
+        "{\"code\":\"closed\",\"id\":1}",
+        "{\"code\":\"closed\",\"id\":22}",
+        "{\"code\":\"closed\",\"id\":333}",
+        "{\"code\":\"down\",\"id\":1}",
+        "账户17已关闭",
+        "账户4711已关闭",
+        "服务17不可用",
+    };
+    (void)state;
+    driver_deploy(SAFE_DO(CALL));
+    for (uint32_t i = 0; i < sizeof details / sizeof details[0]; i++)
+        fail_with(i + 1, 500, EFFECT_NONE, details[i]);
+    fail_with(20, 503, EFFECT_NONE, details[0]);
+    fail_with(21, 500, EFFECT_DONE, details[0]);
+
+    assert_json(incidents(bytes_of(NULL, 0), ".incidents[0].errors | map(.count)"),
+                "[5,3,2,1,1,1,1]");
+    assert_json(incidents(bytes_of(NULL, 0), ".incidents[0].errors[0].messages | map(.count)"),
+                "[2,1,1,1]");
+    const char *group = incidents(bytes_of(NULL, 0), ".incidents[0].errors[0].cause");
+    assert_json(incidents(string_content(group), ".incidents | length"), "5");
+    assert_json(runs_found(text("@cause = %s", group), "[.instances[].errors[].cause] | unique"),
+                text("[%s]", group));
+    assert_json(runs_found(text("@cause = %s", group), ".instances | length"), "5");
+}
+
+static void the_id_of_an_error_in_a_stored_query_keeps_its_meaning(void **state)
+{
+    (void)state;
+    driver_deploy(SAFE_DO(CALL));
+    fail_with(1, 500, EFFECT_NONE, "the account is closed");
+    fail_with(2, 500, EFFECT_NONE, "the provider is unavailable");
+    fail_with(3, 503, EFFECT_NONE, "the provider is unavailable");
+
+    const char *error = ".incidents[0].errors | map(select(.status == 500))[0]";
+    const struct incident_row row = {
+        .kind = BYTES_LITERAL("fault"),
+        .pointer = BYTES_LITERAL("/do/0/a"),
+        .error_type = string_content(incidents(bytes_of(NULL, 0), text("%s.type", error))),
+        .error_title = string_content(incidents(bytes_of(NULL, 0), text("%s.title", error))),
+        .error_status = 500};
+    const uint64_t id = incident_error_cause(incident_cause(BYTES_LITERAL("d"), &row), &row);
+    const char *digits = text("%016llx", (unsigned long long)id);
+    assert_json(runs_found(text("@cause = \"%s\"", digits), ".instances | length"), "2");
+    assert_json(incidents(bytes_string(digits), ".incidents | length"), "2");
+}
+
+static void failed_runs_are_grouped_alike(void **state)
+{
+    (void)state;
+    driver_deploy(DRIVER_HEAD("d", "1.0.0",
+                              ", metadata: { pawl: { defaults: standard } }") "do: [ " CALL " ]");
+    fail_with(1, 500, EFFECT_NONE, "the provider is unavailable");
+    fail_with(2, 500, EFFECT_NONE, "account 1 is closed");
+    fail_with(3, 500, EFFECT_NONE, "account 2 is closed");
+
+    const char *group = runs_found("status = faulted", ".instances[0].errors[0].cause");
+    assert_json(runs_found(text("@cause = %s", group), "[.instances[].workflowId]"), "['w3','w2']");
+    assert_json(runs_found("@cause = \"ffff*\"", ".instances"), "[]");
+}
+
 static void known_errors_are_still_counted_after_1000_distinct_ones(void **state)
 {
     (void)state;
@@ -441,6 +524,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(pages_of_events_mention_every_file_once),
         TEST(the_ten_most_frequent_errors_are_counted_over_all_pages),
+        TEST(errors_differ_by_their_words_but_not_by_their_numbers),
+        TEST(the_id_of_an_error_in_a_stored_query_keeps_its_meaning),
+        TEST(failed_runs_are_grouped_alike),
         TEST(known_errors_are_still_counted_after_1000_distinct_ones),
         TEST(definitions_after_the_first_1000_share_one_group_of_incidents),
         TEST(the_incidents_of_one_cause_are_counted_up_to_about_10000),

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "workflow/filter/error_group.h"
 #include "workflow/filter/status.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/scan/descendants.h"
@@ -359,6 +360,19 @@ static enum pawl_error status_source(struct search *search, uint8_t status,
     return either_of(search, early, found, source_out);
 }
 
+/* The ID of an incident's cause can start with those digits too. */
+static enum pawl_error cause_source(struct search *search, const struct filter *filter,
+                                    struct source **source_out)
+{
+    struct source *paused, *failed;
+    if (!bytes_have_prefix(filter->value.bytes, BYTES_LITERAL(FAILED_GROUP_DIGITS)))
+        return status_source(search, RUN_PAUSED, source_out);
+
+    TRY(status_source(search, RUN_PAUSED, &paused));
+    TRY(status_source(search, RUN_FAULTED, &failed));
+    return either_of(search, paused, failed, source_out);
+}
+
 static enum pawl_error status_comparison_source(struct search *search, const struct filter *filter,
                                                 struct source **source_out)
 {
@@ -636,7 +650,7 @@ static enum pawl_error comparison_source(struct search *search, const struct fil
         return assigned_source(search, source_out);
     case OF_CAUSE:
         if (filter->order == IS_EQUAL)
-            return status_source(search, RUN_PAUSED, source_out);
+            return cause_source(search, filter, source_out);
         break;
     case OF_ATTRIBUTE:
         return attribute_source(search, filter, source_out);

@@ -8,67 +8,128 @@
 #include "proto/value/counted.h"
 #include "workflow/rows/find.h"
 
-enum { SCAN_ROWS = 128, DISTINCT_MAX = 1000, LISTED_MAX = 10, DETAIL_BYTES_MAX = 500 };
+enum {
+    SCAN_ROWS = 128,
+    DISTINCT_MAX = 1000,
+    LISTED_MAX = 10,
+    MESSAGES_MAX = 10, /* of one group */
+    DETAIL_BYTES_MAX = 500,
+};
+
+struct message_count {
+    struct bytes detail;
+    uint32_t count;
+};
 
 struct error_group {
     uint64_t id;
-    uint32_t count;
+    uint32_t count, message_count;
     struct incident_place example;
+    struct message_count messages[MESSAGES_MAX];
 };
 
 struct grouping {
-    struct query *query;
+    struct incident_reader reader;
+    struct arena arena; /* of the groups and their messages */
     struct error_group *groups;
     size_t count, capacity;
 };
 
-static enum pawl_error incident_get(const struct changes *rows, const struct incident_place *place,
-                                    struct incident_row *incident_out)
-{
-    return changes_get_row(rows, TABLE_INCIDENT,
-                           key_run_number(rows->arena, place->run, place->incident),
-                           &schema_incident_row, incident_out);
-}
+/* ---- one incident ---- */
 
-static enum pawl_error error_id_find(const struct query *query, const struct incident_place *place,
-                                     uint64_t *id_out)
+/* The results are valid until the reader comes to another run. */
+static enum pawl_error incident_read(struct incident_reader *reader,
+                                     const struct incident_place *place,
+                                     struct incident_row *incident_out,
+                                     struct grouped_error *error_out)
 {
-    struct incident_row incident;
-    TRY(incident_get(&query->rows, place, &incident));
-    *id_out = incident_error_cause(place->cause, &incident);
+    const struct changes rows = {.view = reader->query->rows.view, .arena = &reader->arena};
+    if (!id128_equal(reader->run.id, place->run)) {
+        arena_reset(&reader->arena);
+        TRY(find_header(&rows, place->run, &reader->run.row));
+        reader->run.id = place->run;
+    }
+
+    TRY(changes_get_row(&rows, TABLE_INCIDENT,
+                        key_run_number(rows.arena, place->run, place->incident),
+                        &schema_incident_row, incident_out));
+    TRY(grouped_error_of_incident(&rows, place->run, &reader->run.row, place->incident,
+                                  incident_out, error_out));
+    if (reader->query->level < LEVEL_ERROR_GROUPS)
+        error_out->group = incident_error_cause(place->cause, incident_out);
     return PAWL_OK;
 }
 
-enum pawl_error cause_selects(const struct query *query, uint64_t id,
+enum pawl_error cause_selects(struct incident_reader *reader, uint64_t id,
                               const struct incident_place *place, bool *selects_out)
 {
-    uint64_t found = place->cause;
-    if (found != id)
-        TRY(error_id_find(query, place, &found));
-    *selects_out = found == id;
+    *selects_out = id == place->cause;
+    if (*selects_out)
+        return PAWL_OK;
+
+    struct incident_row incident;
+    struct grouped_error error;
+    TRY(incident_read(reader, place, &incident, &error));
+    *selects_out = id == error.group || id == incident_error_cause(place->cause, &incident);
     return PAWL_OK;
+}
+
+void grouped_error_pack(struct buffer *out, const struct grouped_error *error)
+{
+    char id[17];
+    snprintf(id, sizeof id, "%016llx", (unsigned long long)error->group);
+    pack_pair_string(out, "cause", bytes_string(id));
+    pack_pair_string(out, "detail", utf8_cut(error->detail, DETAIL_BYTES_MAX));
+    pack_optional_string(out, "effect", bytes_string(step_effect_name(error->effect)));
+    if (error->type.size == 0)
+        return;
+
+    pack_pair_string(out, "type", error->type);
+    pack_pair_unsigned(out, "status", error->status);
+    pack_pair_string(out, "title", error->title);
+}
+
+/* ---- all of a cause ---- */
+
+static enum pawl_error message_count(struct grouping *grouping, struct error_group *group,
+                                     struct bytes detail)
+{
+    for (uint32_t i = 0; i < group->message_count; i++)
+        if (bytes_equal(group->messages[i].detail, detail)) {
+            group->messages[i].count++;
+            return PAWL_OK;
+        }
+    if (group->message_count == MESSAGES_MAX)
+        return PAWL_OK;
+
+    const struct bytes copy = arena_copy(&grouping->arena, detail);
+    group->messages[group->message_count++] = (struct message_count){copy, 1};
+    return copy.size == detail.size ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
 static enum pawl_error incident_count(struct grouping *grouping, struct bytes key)
 {
-    struct error_group added = {.count = 1};
-    if (!key_stopped_parse(key, &added.example))
+    struct incident_place place;
+    struct incident_row incident;
+    struct grouped_error error;
+    if (!key_stopped_parse(key, &place))
         return PAWL_E_CORRUPT;
-    TRY(error_id_find(grouping->query, &added.example, &added.id));
+    TRY(incident_read(&grouping->reader, &place, &incident, &error));
 
-    for (size_t i = 0; i < grouping->count; i++)
-        if (grouping->groups[i].id == added.id) {
-            grouping->groups[i].count++;
-            return PAWL_OK;
-        }
-    if (grouping->count == DISTINCT_MAX)
+    size_t at = 0;
+    while (at < grouping->count && grouping->groups[at].id != error.group)
+        at++;
+    if (at == DISTINCT_MAX)
         return PAWL_OK;
+    if (at == grouping->count) {
+        if (!ARENA_RESERVE(&grouping->arena, &grouping->groups, &grouping->capacity, at + 1))
+            return PAWL_E_NO_MEMORY;
+        grouping->groups[grouping->count++] =
+            (struct error_group){.id = error.group, .example = place};
+    }
 
-    if (!ARENA_RESERVE(grouping->query->arena, &grouping->groups, &grouping->capacity,
-                       grouping->count + 1))
-        return PAWL_E_NO_MEMORY;
-    grouping->groups[grouping->count++] = added;
-    return PAWL_OK;
+    grouping->groups[at].count++;
+    return message_count(grouping, &grouping->groups[at], utf8_cut(error.detail, DETAIL_BYTES_MAX));
 }
 
 static int most_frequent_first(const void *left, const void *right)
@@ -79,37 +140,33 @@ static int most_frequent_first(const void *left, const void *right)
     return a->id < b->id ? -1 : a->id > b->id;
 }
 
-static enum pawl_error group_pack(struct query *query, const struct error_group *group)
+static enum pawl_error group_pack(struct grouping *grouping, const struct error_group *group,
+                                  struct buffer *out)
 {
-    struct buffer *out = query->scratch;
     struct incident_row incident;
-    struct run_row run;
-    char id[17];
-    TRY(incident_get(&query->rows, &group->example, &incident));
-    TRY(find_header(&query->rows, group->example.run, &run));
-    snprintf(id, sizeof id, "%016llx", (unsigned long long)group->id);
+    struct grouped_error error;
+    TRY(incident_read(&grouping->reader, &group->example, &incident, &error));
 
-    const bool has_error = incident.error_type.size > 0;
     const struct counted map = counted_map(out);
-    pack_pair_string(out, "cause", bytes_string(id));
+    grouped_error_pack(out, &error);
     pack_pair_unsigned(out, "count", group->count);
-    pack_pair_string(out, "detail", utf8_cut(incident.detail, DETAIL_BYTES_MAX));
-    pack_pair_string(out, "workflowId", run.workflow_id);
-    if (has_error) {
-        pack_pair_string(out, "type", incident.error_type);
-        pack_pair_unsigned(out, "status", incident.error_status);
-        pack_pair_string(out, "title", incident.error_title);
+    pack_pair_string(out, "workflowId", grouping->reader.run.row.workflow_id);
+    pack_text(out, "messages");
+    pack_array(out, group->message_count);
+    for (uint32_t i = 0; i < group->message_count; i++) {
+        pack_map(out, 2);
+        pack_pair_string(out, "detail", group->messages[i].detail);
+        pack_pair_unsigned(out, "count", group->messages[i].count);
     }
     counted_close(map);
     return PAWL_OK;
 }
 
-enum pawl_error cause_errors_pack(struct query *query, struct bytes prefix, uint32_t max,
-                                  uint32_t *count_out)
+static enum pawl_error groups_pack(struct query *query, struct grouping *grouping,
+                                   struct bytes prefix, uint32_t max, uint32_t *count_out)
 {
     const struct view *view = query->rows.view;
     const struct bytes end = key_end(query->arena, prefix);
-    struct grouping grouping = {.query = query};
     struct row rows[SCAN_ROWS];
     struct bytes begin = prefix;
 
@@ -119,17 +176,27 @@ enum pawl_error cause_errors_pack(struct query *query, struct bytes prefix, uint
             return PAWL_E_NO_MEMORY;
         TRY(view->scan(view->self, TABLE_STOPPED, begin, end, SCAN_ROWS, rows, &found));
         for (size_t i = 0; i < found && *count_out < max; i++, ++*count_out)
-            TRY(incident_count(&grouping, rows[i].key));
+            TRY(incident_count(grouping, rows[i].key));
         if (found > 0)
             begin = arena_next(query->arena, rows[found - 1].key);
     }
 
-    if (grouping.count > 1)
-        qsort(grouping.groups, grouping.count, sizeof *grouping.groups, most_frequent_first);
-    const size_t listed = grouping.count < LISTED_MAX ? grouping.count : LISTED_MAX;
+    if (grouping->count > 1)
+        qsort(grouping->groups, grouping->count, sizeof *grouping->groups, most_frequent_first);
+    const size_t listed = grouping->count < LISTED_MAX ? grouping->count : LISTED_MAX;
     pack_text(query->scratch, "errors");
     pack_array(query->scratch, (uint32_t)listed);
     for (size_t i = 0; i < listed; i++)
-        TRY(group_pack(query, &grouping.groups[i]));
+        TRY(group_pack(grouping, &grouping->groups[i], query->scratch));
     return PAWL_OK;
+}
+
+enum pawl_error cause_errors_pack(struct query *query, struct bytes prefix, uint32_t max,
+                                  uint32_t *count_out)
+{
+    struct grouping grouping = {.reader.query = query};
+    const enum pawl_error error = groups_pack(query, &grouping, prefix, max, count_out);
+    arena_done(&grouping.reader.arena);
+    arena_done(&grouping.arena);
+    return error;
 }

@@ -1,8 +1,10 @@
 #include "workflow/query/scan/details.h"
 
 #include "proto/base/array.h"
+#include "proto/value/counted.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/filter/run_state.h"
+#include "workflow/query/scan/cause_errors.h"
 #include "workflow/query/scan/unknown.h"
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/find.h"
@@ -121,6 +123,38 @@ static enum pawl_error undo_keys_collect(struct key_list *found, const struct qu
     return PAWL_OK;
 }
 
+/* Packs one error of each group. */
+static enum pawl_error errors_pack(const struct changes *rows, const struct query_run *run,
+                                   struct buffer *out)
+{
+    enum { LISTED_MAX = 20 };
+    uint64_t packed[LISTED_MAX];
+    size_t count = 0;
+    struct list causes, list;
+    TRY(run_causes_find(rows, run->id, &run->row, &causes, &list));
+    if (list.count == 0)
+        return PAWL_OK;
+
+    const struct grouped_error *errors = list.elements;
+    pack_text(out, "errors");
+    const struct counted array = counted_array(out);
+    for (size_t i = 0; i < list.count && count < LISTED_MAX; i++) {
+        bool is_new = true;
+        for (size_t k = 0; k < count; k++)
+            is_new &= packed[k] != errors[i].group;
+        if (!is_new)
+            continue;
+
+        packed[count++] = errors[i].group;
+        const struct counted map = counted_map(out);
+        grouped_error_pack(out, &errors[i]);
+        pack_pair_string(out, "task", errors[i].task);
+        counted_close(map);
+    }
+    counted_close(array);
+    return PAWL_OK;
+}
+
 enum pawl_error details_pack(struct query *query, const struct query_run *run,
                              struct arena *scratch)
 {
@@ -135,6 +169,8 @@ enum pawl_error details_pack(struct query *query, const struct query_run *run,
     TRY(tasks_pack(query, &run->row, scratch));
 
     struct bytes message;
+    if (query->level >= LEVEL_ERROR_GROUPS)
+        TRY(errors_pack(&found.rows, run, query->scratch));
     TRY(run_error_find(&found.rows, run->id, &run->row, &message));
     pack_text(query->scratch, "errorMessage");
     if (message.size > 0)

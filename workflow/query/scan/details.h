@@ -4,8 +4,8 @@
 
 #include "workflow/query/scan/answer.h"
 
-/* Appends `tasks`, `errorMessage` and any `unknownKeys` to the open map of a run. `scratch` holds
- * the rows that it reads. */
+/* Appends `tasks`, `errorMessage`, any `errors` and any `unknownKeys` to the open map of a run.
+ * `scratch` holds the rows that it reads. */
 MUST_USE enum pawl_error details_pack(struct query *query, const struct query_run *run,
                                       struct arena *scratch);
 

@@ -173,6 +173,24 @@ static size_t undoing_count(const struct run *run)
     return run_is_being_cancelled(&run->row) ? count : 0;
 }
 
+/* Returns whether the run stays open only to finish its cancel. */
+static bool is_cancelling(const struct run *run)
+{
+    bool is_so = run_is_being_cancelled(&run->row);
+    for (const struct token *token = run->tokens; token != NULL; token = token->next)
+        is_so |= token->row.undoing.is_for_cancel;
+    return is_so && run_status_is_open(run->row.status);
+}
+
+/* Counts the compensations at which the cancel pauses to ask whether their step has happened. */
+static size_t undecided_count(const struct run *run)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < run->undo_count; i++)
+        count += run->undos[i].is_unknown && !run->undos[i].is_commit;
+    return count;
+}
+
 /* When the first limit of a task, or of the workflow, ends; 0: there is none. */
 static uint64_t limit_us(const struct run *run)
 {
@@ -282,6 +300,10 @@ static enum pawl_error answer_make(struct decide *decide, const struct run *run)
                        decide->command->control.act == CONTROL_CANCEL && run->row.has_committed);
     pack_optional_flag(out, "kept",
                        decide->command->control.act == CONTROL_CANCEL && run->row.is_cancel_kept);
+    if (decide->command->control.act == CONTROL_CANCEL && is_cancelling(run)) {
+        pack_optional_flag(out, "cancelling", true);
+        pack_optional_unsigned(out, "undecidedCompensations", undecided_count(run));
+    }
     pack_optional_unsigned(out, "unknownOutcomes", unknown);
     if (!is_deleted)
         pack_optional_unsigned(out, "noteCount", run_note_count(&run->row));
@@ -433,6 +455,8 @@ static enum pawl_error given_pack(struct decide *decide, const struct run *run,
     pack_optional_flag(out, "renewDeadline", control->continues_overdue);
     pack_optional_flag(out, "keepApproved", control->keeps_approved);
     pack_optional_flag(out, "changeApproved", control->changes_approved);
+    pack_optional_flag(out, "leaveEmpty", control->leaves_empty);
+    pack_optional_flag(out, "skipApprovals", control->skips_approvals);
     pack_optional_flag(out, "newKey", control->renews_key);
     pack_optional_flag(out, "acceptArguments", control->accepts_arguments);
     pack_optional_flag(out, "accept", control->accepts_doubt);

@@ -425,6 +425,8 @@ static enum pawl_error control_again(struct replay *replay, const struct lived *
     control.renews_compensations =
         value_map_is_true(event->value, BYTES_LITERAL("renewCompensations"));
     control.renews_deadlines = value_map_is_true(event->value, BYTES_LITERAL("renewDeadlines"));
+    control.leaves_empty = value_map_is_true(event->value, BYTES_LITERAL("leaveEmpty"));
+    control.skips_approvals = value_map_is_true(event->value, BYTES_LITERAL("skipApprovals"));
     control.keeps_approved = value_map_is_true(event->value, BYTES_LITERAL("keepApproved"));
     control.changes_approved = value_map_is_true(event->value, BYTES_LITERAL("changeApproved"));
     control.signals = value_map_string(event->value, BYTES_LITERAL("signals"));

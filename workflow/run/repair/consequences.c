@@ -7,6 +7,7 @@ enum { OF_ONE_KIND_MAX = 20 };
 
 static const char *const kind_names[CONSEQUENCE_KINDS] = {
     [CONSEQUENCE_DEADLINE_EXPIRED] = "deadline-expired",
+    [CONSEQUENCE_APPROVAL_SKIPPED] = "approval-skipped",
     [CONSEQUENCE_VALUE_MISSING] = "value-missing",
     [CONSEQUENCE_DEADLINE_RENEWED] = "deadline-renewed",
     [CONSEQUENCE_DEADLINE_KEPT] = "deadline-kept",

@@ -6,6 +6,7 @@
 
 enum consequence_kind {
     CONSEQUENCE_DEADLINE_EXPIRED,
+    CONSEQUENCE_APPROVAL_SKIPPED,
     CONSEQUENCE_VALUE_MISSING,
     CONSEQUENCE_DEADLINE_RENEWED,
     CONSEQUENCE_DEADLINE_KEPT,
@@ -19,7 +20,7 @@ enum consequence_kind {
 struct consequence {
     enum consequence_kind kind;
     const struct task *task; /* of the new version; NULL: it concerns a value */
-    struct bytes title;      /* of that value */
+    struct bytes title;      /* of that value, or of an approval */
     struct bytes message;    /* the same for similar runs, so that an evaluation can group them */
     uint64_t due_us;         /* the deadline afterwards; 0: none */
     bool is_renewable;

@@ -52,7 +52,7 @@ static enum pawl_error fields_report(struct decide *decide, struct run *run,
 }
 
 /* A lane takes a further item, or becomes idle, only after it has finished one. */
-static bool has_finished_item(const struct token *token, uint32_t depth, const struct task *loop)
+bool wf_loop_has_finished_item(const struct token *token, uint32_t depth, const struct task *loop)
 {
     const uint32_t lanes = loop->concurrency > 0 ? loop->concurrency : 1;
     return token->frames[depth].round >= lanes ||
@@ -70,7 +70,7 @@ static enum pawl_error loops_report(struct decide *decide, struct run *run,
         const struct bytes list = part_of(block_settings(task), "list");
         fields.old = part_of(design_field_find(fields.old, list), "columns");
         fields.fresh = part_of(design_field_find(fields.fresh, list), "columns");
-        if (has_finished_item(token, depth, task))
+        if (wf_loop_has_finished_item(token, depth, task))
             return fields_report(decide, run, fields,
                                  " in the items that a running For each has finished, and totals "
                                  "will include their old values");

@@ -3,8 +3,7 @@
  * therefore compares the run's record with the fields in the designer's settings.
  *
  * For example, the start form gains a cost centre, which the requester can also correct. A request
- * that is approved without a return would send null. Released programs migrate such a request, so
- * the answer names the field instead of rejecting the migration.
+ * that is approved without a return would send null.
  */
 #include "workflow/shape/migration/empty_fields.h"
 

@@ -15,6 +15,7 @@
 #include "workflow/shape/migration/changed_inputs.h"
 #include "workflow/shape/migration/empty_fields.h"
 #include "workflow/shape/migration/missing.h"
+#include "workflow/shape/migration/skipped_approvals.h"
 #include "workflow/shape/walk.h"
 
 /* A fifth of lint's limit, because the leader decides nothing else meanwhile. */
@@ -255,20 +256,78 @@ static uint32_t earliest_task(const struct run_check *check)
     return earliest;
 }
 
-/* Like earliest_task, but follows only the jumps of the tasks that the run is inside. A request
- * that is being corrected thus repeats its round, and one that may yet be sent back does not. */
+/* Lowers `first` to the targets of the jumps of the task at `index`, and of those around it. A
+ * request that is being corrected thus repeats its round, and one that may yet be sent back does
+ * not. */
+static uint32_t jumps_follow(const struct definition *to, uint32_t index, uint32_t first)
+{
+    for (const struct task *task = to->tasks[index]; task->index != 0;
+         task = to->tasks[task->owner])
+        if (task->flow.kind == FLOW_TASK && task->flow.task < first)
+            first = task->flow.task;
+    return first;
+}
+
+/* Like earliest_task, but follows only the jumps of the tasks that the run is inside. */
 static uint32_t first_task_ahead(const struct run_check *check)
 {
-    const struct definition *to = check->run->definition;
-    uint32_t first = to->task_count;
+    uint32_t first = check->run->definition->task_count;
     for (size_t i = 0; i < check->position_count; i++) {
-        const struct task *task = to->tasks[check->positions[i].task];
-        first = task->index < first ? task->index : first;
-        for (; task->index != 0; task = to->tasks[task->owner])
-            if (task->flow.kind == FLOW_TASK && task->flow.task < first)
-                first = task->flow.task;
+        const uint32_t task = check->positions[i].task;
+        first = jumps_follow(check->run->definition, task, task < first ? task : first);
     }
     return first;
+}
+
+static enum pawl_error approvals_report(struct run_check *check, const struct counterparts *tasks)
+{
+    const struct definition *to = check->run->definition;
+    const struct token *token;
+    TRY(wf_migration_tokens(check->decide, check->run, &token));
+    for (; token != NULL && tasks->is_by_block; token = token->next) {
+        const struct position position = position_of(check->run, token, &(uint32_t){0});
+        const struct task *task = to->tasks[position.task], *owner = to->tasks[task->owner];
+        uint32_t ahead = position.task;
+        if (position.stage == STAGE_RESULT || position.stage == STAGE_LIST_END) {
+            const bool ends_owner = position.stage == STAGE_LIST_END && !owner->kind->has_branches;
+            ahead = (ends_owner ? owner : task)->last + 1;
+        }
+
+        const struct branch_progress branch = {token, position.task,
+                                               jumps_follow(to, position.task, ahead)};
+        TRY(skipped_approvals_report(check->decide, check->run, tasks, branch));
+    }
+    return PAWL_OK;
+}
+
+/* Rejects a migration that leaves out a value or an approval, unless the request accepts that. */
+static enum pawl_error gaps_check(struct decide *decide, const struct run *run)
+{
+    const struct msg_control *control = &decide->command->control;
+    const struct bytes version = run->definition->version;
+    if (control->act != CONTROL_MIGRATE || decide->context->level < LEVEL_ASKED_GAPS)
+        return PAWL_OK;
+
+    for (const struct consequence *each = run->consequences; each != NULL; each = each->next) {
+        if (each->kind == CONSEQUENCE_VALUE_MISSING && !control->leaves_empty)
+            return wf_reject(decide, PAWL_E_CONFLICT,
+                             REASON_WITH(decide->arena, MIGRATION_LEAVES_EMPTY,
+                                         named_text("version", version),
+                                         named_text("title", each->title)),
+                             "cannot migrate to version %.*s: it requires '%.*s', which this run "
+                             "does not have; nothing was changed; supply the value, or accept that "
+                             "it stays empty",
+                             TEXT_OF(version), TEXT_OF(each->title));
+        if (each->kind == CONSEQUENCE_APPROVAL_SKIPPED && !control->skips_approvals)
+            return wf_reject(decide, PAWL_E_CONFLICT,
+                             REASON_WITH(decide->arena, MIGRATION_SKIPS_APPROVAL,
+                                         named_text("version", version),
+                                         named_text("task", each->task->pointer)),
+                             "cannot migrate to version %.*s: %.*s; nothing was changed; accept "
+                             "that the approval is skipped, or let the run finish in its version",
+                             TEXT_OF(version), TEXT_OF(each->message));
+    }
+    return PAWL_OK;
 }
 
 /* A task that has started keeps the input that it got, and the workflow's output is no input. */
@@ -330,6 +389,10 @@ enum pawl_error migrated_run_check(struct decide *decide, struct run *run,
         error = tokens_check(&check);
     if (error == PAWL_OK && check.position_count > 0)
         error = empty_fields_report(decide, run, tasks->from, first_task_ahead(&check));
+    if (error == PAWL_OK && check.position_count > 0)
+        error = approvals_report(&check, tasks);
+    if (error == PAWL_OK)
+        error = gaps_check(decide, run);
     if (error == PAWL_OK && (wf_is_preview(decide) || needs_acceptance(decide)))
         error = inputs_report(&check, tasks);
     arena_done(&arena);

@@ -100,6 +100,8 @@ class ControlResult(TypedDict):
     files: NotRequired[list[str]]
     lastingWork: NotRequired[list[LastingWork]]
     lastingWorkPartial: NotRequired[bool]
+    cancelling: NotRequired[bool]
+    undecidedCompensations: NotRequired[int]
 
 
 class DefinitionWarning(TypedDict):
@@ -180,6 +182,11 @@ class Doubt(TypedDict):
     fix: NotRequired[str]
 
 
+class FailedFunction(TypedDict):
+    lastOperation: NotRequired[str]
+    source: NotRequired[str]
+
+
 class Wait(TypedDict):
     reason: Literal[
         "no-worker", "workers-busy", "workers-drained", "workers-disconnected", "dispatching",
@@ -215,6 +222,7 @@ class Wait(TypedDict):
     runtimeChange: NotRequired[RuntimeChange]
     doubt: NotRequired[Doubt]
     overdueSince: NotRequired[str]
+    failedFunction: NotRequired[FailedFunction]
 
 
 class LoopProgress(TypedDict):
@@ -470,6 +478,11 @@ class HumanTaskChange(TypedDict):
 IncidentKind = str
 
 
+class ErrorMessage(TypedDict):
+    detail: str
+    count: int
+
+
 class IncidentError(TypedDict):
     cause: str
     count: int
@@ -478,6 +491,8 @@ class IncidentError(TypedDict):
     type: NotRequired[str]
     status: NotRequired[int]
     title: NotRequired[str]
+    effect: NotRequired[str]
+    messages: NotRequired[list[ErrorMessage]]
 
 
 class IncidentCause(TypedDict):
@@ -624,6 +639,16 @@ class Workflow(TypedDict):
     noteCount: NotRequired[int]
 
 
+class RunError(TypedDict):
+    cause: str
+    task: str
+    detail: str
+    type: NotRequired[str]
+    status: NotRequired[int]
+    title: NotRequired[str]
+    effect: NotRequired[str]
+
+
 class WorkflowSummary(TypedDict):
     namespace: str
     workflowId: str
@@ -640,3 +665,4 @@ class WorkflowSummary(TypedDict):
     requestedBy: NotRequired[str]
     requestOutcome: NotRequired[str]
     unknownKeys: NotRequired[list[str]]
+    errors: NotRequired[list[RunError]]

@@ -45,7 +45,7 @@ public final class Api {
       @Nullable Long noteCount, @Nullable List<Consequence> consequences,
       @Nullable List<OutdatedStep> outdatedSteps, @Nullable List<String> files,
       @Nullable List<LastingWork> lastingWork, boolean lastingWorkPartial, boolean kept,
-      @Nullable String batch) {
+      @Nullable String batch, boolean cancelling, @Nullable Long undecidedCompensations) {
     /** Sets the components of later releases to null or false. */
     public ControlResult(String workflowId, String run, String status, long pendingCompensations,
         @Nullable Instant timeoutAt, @Nullable Long affectedChildren,
@@ -56,7 +56,7 @@ public final class Api {
       this(workflowId, run, status, pendingCompensations, timeoutAt, affectedChildren,
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
           variables, input, tasks, null, null, null, false, null, null, null, null, null, null,
-          false, null, null, null, null, null, false, false, null);
+          false, null, null, null, null, null, false, false, null, false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -72,7 +72,7 @@ public final class Api {
           awaitedChildren, deletedChildCount, remainingChildCount, remainingChildren, version,
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
           dataUnchecked, draining, unknownOutcomes, null, null, null, null, false, null, null, null,
-          null, null, false, false, null);
+          null, null, false, false, null, false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -91,7 +91,7 @@ public final class Api {
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
           dataUnchecked, draining, unknownOutcomes, unsettledChildCount, warning,
           renewedCompensations, outdatedCompensations, false, null, null, null, null, null, false,
-          false, null);
+          false, null, false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -112,7 +112,7 @@ public final class Api {
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
           dataUnchecked, draining, unknownOutcomes, unsettledChildCount, warning,
           renewedCompensations, outdatedCompensations, committed, noteCount, consequences,
-          outdatedSteps, files, null, false, false, null);
+          outdatedSteps, files, null, false, false, null, false, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -134,7 +134,7 @@ public final class Api {
           variables, input, tasks, discardedSignals, discardedCompensations, collected,
           dataUnchecked, draining, unknownOutcomes, unsettledChildCount, warning,
           renewedCompensations, outdatedCompensations, committed, noteCount, consequences,
-          outdatedSteps, files, lastingWork, lastingWorkPartial, false, null);
+          outdatedSteps, files, lastingWork, lastingWorkPartial, false, null, false, null);
     }
   }
 
@@ -172,6 +172,9 @@ public final class Api {
       @Nullable String subject, @Nullable String argument, @Nullable List<String> members,
       @Nullable String fix) {}
 
+  /** The schema ErrorMessage. */
+  public record ErrorMessage(String detail, long count) {}
+
   /** The schema EventReceipt. */
   public record EventReceipt(String id, String source, boolean duplicate,
       @Nullable String workflowId, @Nullable String run, boolean started, boolean replied,
@@ -205,6 +208,9 @@ public final class Api {
           null);
     }
   }
+
+  /** The schema FailedFunction. */
+  public record FailedFunction(@Nullable String lastOperation, @Nullable String source) {}
 
   /** The schema FeedEvent. */
   public record FeedEvent(String id, @Nullable String namespace, @Nullable String workflowId,
@@ -465,7 +471,14 @@ public final class Api {
 
   /** The schema IncidentError. */
   public record IncidentError(String cause, long count, String detail, String workflowId,
-      @Nullable String type, @Nullable Long status, @Nullable String title) {}
+      @Nullable String type, @Nullable Long status, @Nullable String title, @Nullable String effect,
+      @Nullable List<ErrorMessage> messages) {
+    /** Sets the components of later releases to null or false. */
+    public IncidentError(String cause, long count, String detail, String workflowId,
+        @Nullable String type, @Nullable Long status, @Nullable String title) {
+      this(cause, count, detail, workflowId, type, status, title, null, null);
+    }
+  }
 
   /** The schema LastingWork. */
   public record LastingWork(String task, String type, long count) {}
@@ -590,6 +603,10 @@ public final class Api {
   public record RequestReturn(String block, @Nullable String label, Instant returnedAt,
       @Nullable String reason) {}
 
+  /** The schema RunError. */
+  public record RunError(String cause, String task, String detail, @Nullable String type,
+      @Nullable Long status, @Nullable String title, @Nullable String effect) {}
+
   /** The schema RuntimeChange. */
   public record RuntimeChange(@Nullable String recorded, @Nullable String failed) {}
 
@@ -673,8 +690,8 @@ public final class Api {
       @Nullable Map<String, Object> values, @Nullable String source, @Nullable String effect,
       @Nullable List<String> keys, @Nullable List<Repair> repairs, @Nullable String summary,
       @Nullable List<Repair> choices, @Nullable List<String> notes, boolean harmless,
-      @Nullable RuntimeChange runtimeChange, @Nullable Doubt doubt,
-      @Nullable Instant overdueSince) {
+      @Nullable RuntimeChange runtimeChange, @Nullable Doubt doubt, @Nullable Instant overdueSince,
+      @Nullable FailedFunction failedFunction) {
     /** Sets the components of later releases to null or false. */
     public Wait(String reason, String message, @Nullable String visit, @Nullable String task,
         @Nullable String type, @Nullable Long step, @Nullable Long attempt, @Nullable Long incident,
@@ -683,7 +700,7 @@ public final class Api {
         @Nullable String log, @Nullable Long pendingCompensations, @Nullable List<Worker> workers) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
           detail, progress, log, pendingCompensations, workers, null, null, null, null, null, null,
-          null, null, false, null, null, null);
+          null, null, false, null, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -696,7 +713,7 @@ public final class Api {
         @Nullable List<String> keys, @Nullable List<Repair> repairs) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
           detail, progress, log, pendingCompensations, workers, values, source, effect, keys,
-          repairs, null, null, null, false, null, null, null);
+          repairs, null, null, null, false, null, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -710,7 +727,7 @@ public final class Api {
         @Nullable List<Repair> choices, @Nullable List<String> notes) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
           detail, progress, log, pendingCompensations, workers, values, source, effect, keys,
-          repairs, summary, choices, notes, false, null, null, null);
+          repairs, summary, choices, notes, false, null, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -724,7 +741,7 @@ public final class Api {
         @Nullable List<Repair> choices, @Nullable List<String> notes, boolean harmless) {
       this(reason, message, visit, task, type, step, attempt, incident, items, since, dueAt, actor,
           detail, progress, log, pendingCompensations, workers, values, source, effect, keys,
-          repairs, summary, choices, notes, harmless, null, null, null);
+          repairs, summary, choices, notes, harmless, null, null, null, null);
     }
   }
 
@@ -889,14 +906,15 @@ public final class Api {
       String version, String status, Instant startedAt, @Nullable Instant finishedAt,
       @Nullable Map<String, Object> attributes, @Nullable List<String> tasks,
       @Nullable String errorMessage, @Nullable String requestTitle, @Nullable String requestedBy,
-      @Nullable List<String> unknownKeys, @Nullable String requestOutcome) {
+      @Nullable List<String> unknownKeys, @Nullable String requestOutcome,
+      @Nullable List<RunError> errors) {
     /** Sets the components of later releases to null or false. */
     public WorkflowSummary(String namespace, String workflowId, String run, String definition,
         String version, String status, Instant startedAt, @Nullable Instant finishedAt,
         @Nullable Map<String, Object> attributes, @Nullable List<String> tasks,
         @Nullable String errorMessage) {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
-          attributes, tasks, errorMessage, null, null, null, null);
+          attributes, tasks, errorMessage, null, null, null, null, null);
     }
 
     /** Sets the components of later releases to null or false. */
@@ -906,7 +924,18 @@ public final class Api {
         @Nullable String errorMessage, @Nullable String requestTitle, @Nullable String requestedBy,
         @Nullable List<String> unknownKeys) {
       this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
-          attributes, tasks, errorMessage, requestTitle, requestedBy, unknownKeys, null);
+          attributes, tasks, errorMessage, requestTitle, requestedBy, unknownKeys, null, null);
+    }
+
+    /** Sets the components of later releases to null or false. */
+    public WorkflowSummary(String namespace, String workflowId, String run, String definition,
+        String version, String status, Instant startedAt, @Nullable Instant finishedAt,
+        @Nullable Map<String, Object> attributes, @Nullable List<String> tasks,
+        @Nullable String errorMessage, @Nullable String requestTitle, @Nullable String requestedBy,
+        @Nullable List<String> unknownKeys, @Nullable String requestOutcome) {
+      this(namespace, workflowId, run, definition, version, status, startedAt, finishedAt,
+          attributes, tasks, errorMessage, requestTitle, requestedBy, unknownKeys, requestOutcome,
+          null);
     }
   }
 }
