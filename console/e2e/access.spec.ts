@@ -1,11 +1,11 @@
 import { expect, expectAccessible, logIn, test } from './fixtures';
-import { button, submit, why, workflowUrl } from './support/pages';
+import { button, pressOnce, submit, why, workflowUrl } from './support/pages';
 
 test('the link of pawl dev logs in once @first', async ({ page, cluster }) => {
   await page.context().clearCookies();
   await page.goto(cluster.loginUrl);
   await expect(page.getByLabel('Namespace')).toBeVisible();
-  await button(page, 'Log out').click();
+  await pressOnce(button(page, 'Log out'), { source: 'shell/Shell.tsx' });
   await expect(page.getByLabel('Token')).toBeVisible();
   await page.goto(cluster.loginUrl);
   await expect(page.getByText('This login link has expired')).toBeVisible();
@@ -27,14 +27,14 @@ test('a reader sees actions disabled with the reason, until it is revoked', asyn
   await expect(page.getByLabel('Email address')).toBeVisible();
   await page.getByRole('checkbox', { name: /^work/ }).uncheck();
   await page.getByRole('checkbox', { name: /^read/ }).check();
-  await button(page, 'Create').click();
+  await pressOnce(button(page, 'Create'), { source: 'pages/cluster/CredentialsPage.tsx' });
   const token = await page.getByRole('group', { name: 'Token' }).innerText();
-  await submit(page, 'Done');
+  await submit(page, 'Done', { source: 'pages/cluster/CredentialsPage.tsx', changes: 0 });
 
   await page.context().clearCookies();
   await page.goto(workflowUrl('shop', 'refund-3'));
   await page.getByLabel('Token').fill(token);
-  await button(page, 'Log in').click();
+  await pressOnce(button(page, 'Log in'), { source: 'shell/Login.tsx' });
   const retry = button(why(page), 'Retry');
   await expect(retry).toBeDisabled();
   await expect(retry).toHaveAccessibleDescription(
@@ -68,7 +68,7 @@ test('a blocked name is found among the issued credentials, and unblocked', asyn
   await page.getByLabel('Name starts with').fill('sso:a');
   await expect(button(page, 'Unblock sso:bob')).toBeHidden();
   await button(page, 'Unblock sso:ada').click();
-  await submit(page, 'Unblock');
+  await submit(page, 'Unblock', { source: 'pages/cluster/CredentialsPage.tsx' });
   await expect(page.getByRole('main')).toContainText('No issued credentials');
 });
 

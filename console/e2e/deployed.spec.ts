@@ -376,6 +376,40 @@ test('a migration asks about new fields, approved values and deadlines', async (
   expect(await run.serve('api.company')).toMatchObject({ body: { total: 120, centre: '4711' } });
 });
 
+test('a migration asks about a new column and a new approval', async ({ page, cluster }) => {
+  const design = (isNew: boolean) => {
+    const columns = [kit.field('city'), ...(isNew ? [kit.field('nights', 'integer')] : [])];
+    const pay = kit.service('pay', { action: kit.request('pay', { lines: '{request.lines}' }) });
+    const blocks = [...(isNew ? [approval('director')] : []), kit.person('filing'), pay];
+    return kit.processOf([kit.field('lines', 'list', { columns })], blocks, 'Paid');
+  };
+  const lines = [{ city: 'Rome' }, { city: 'Oslo' }];
+  const run = await started(cluster, 'gaps', design(false), { lines });
+  await run.deploy(design(true), '1.1.0');
+
+  await page.goto(`/n/gaps/workflow?run=${run.run}`);
+  const dialog = await openAction(page, 'Migrate');
+  await expect(beside(page)).toContainText(/director is a new approval.*nights is required/);
+  await dialog.getByLabel('Continue without the new approvals').check();
+  await dialog.getByLabel('nights').first().fill('2');
+  await expect(beside(page)).toContainText('requires values that the request does not have');
+  await expect(button(dialog, 'Migrate')).toBeDisabled();
+  await dialog.getByLabel('nights').last().fill('3');
+  await expect(dialog.getByLabel('Leave the new required values empty')).toBeHidden();
+  await look(page, 'migration-gaps');
+  await submit(page, 'Migrate');
+
+  await run.decide({});
+  expect(await run.serve('api.company')).toMatchObject({
+    body: {
+      lines: [
+        { city: 'Rome', nights: 2 },
+        { city: 'Oslo', nights: 3 },
+      ],
+    },
+  });
+});
+
 test('a field that a later task fills in is no obstacle in a comparison', async ({ cluster }) => {
   const source = (...keys: string[]) => {
     const values = Object.fromEntries(keys.map((key) => [key, `{request.${key}}`]));
@@ -568,7 +602,7 @@ test('the banner completes a result that lacks a field, without a second call', 
   await expect(page.getByRole('dialog')).toContainText('"PO-7"');
   await page.getByLabel('PO number').fill('PO-7');
   await look(page, 'result');
-  await submit(page, 'Save and continue');
+  await submit(page, 'Save and continue', { source: 'repairs/ResultDialog.tsx' });
 
   expect(await run.serve('api.company')).toMatchObject({ path: '/file', body: output });
   await expectStatus(page, 'Ordered');
@@ -622,7 +656,7 @@ test('a request tells of its return, a missed deadline and a later edit', async 
   await button(page, 'Give up').click();
   await submit(page, 'Keep it');
   await button(page, 'Give up').click();
-  await submit(page, 'Give up');
+  await submit(page, 'Give up', { source: 'inbox/DecisionForm.tsx' });
   await expect(main).toContainText('Withdrawn');
 
   const missed = await request();

@@ -6,7 +6,16 @@ import type { Schemas } from '../src/api/client';
 import { expect, expectAccessible, test } from './fixtures';
 import { screenshot, openPlainTasks } from './support/analyst';
 import { ROOT } from './support/cluster';
-import { button, expectStatus, expectToast, repair, submit, task, why } from './support/pages';
+import {
+  button,
+  expectStatus,
+  expectToast,
+  pressOnce,
+  repair,
+  submit,
+  task,
+  why,
+} from './support/pages';
 
 const ORDER = readFileSync(join(ROOT, 'examples/order/order.yaml'), 'utf8');
 
@@ -340,7 +349,10 @@ test('a template of the cookbook is previewed and opened in the namespace', asyn
     'for each',
   );
   await expectAccessible(page);
-  await button(page, 'Use this template').click();
+  await pressOnce(button(page, 'Use this template'), {
+    source: 'designer/CookbookDialog.tsx',
+    changes: 0,
+  });
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('fan-out');
   expect(await downloaded(page)).toBe(file.replace('namespace: patterns', "namespace: 'shop'"));
 });

@@ -2,7 +2,7 @@ import type { Page } from '@playwright/test';
 import { expect, expectAccessible } from './fixtures';
 import { openPlainTasks } from './support/analyst';
 import { says, test } from './support/model';
-import { button, submit } from './support/pages';
+import { button, pressOnce, submit } from './support/pages';
 
 const greeting = (namespace: string, then = 'end') =>
   says(`Here it is:
@@ -29,14 +29,17 @@ test('a description becomes a corrected and tested draft', async ({ page, cluste
   await model.connect('writing');
   await description(page).fill('Greet ${ .name }');
   await expect(button(dialog, 'Ask the model')).toBeDisabled();
-  await button(dialog, 'Deploy the relay').click();
+  await pressOnce(button(dialog, 'Deploy the relay'), { source: 'drafting/Setup.tsx' });
 
   // The answer to the first start is lost, which must not ask the model twice.
   await page.route('**/writing/workflows', (route) => route.fetch().then(() => route.abort()), {
     times: 1,
   });
   model.replies.push(greeting('writing', 'nowhere'), greeting('writing'));
-  await button(dialog, 'Ask the model').click();
+  await pressOnce(button(dialog, 'Ask the model'), {
+    source: 'drafting/useDrafting.ts',
+    changes: 2,
+  });
   await expect(dialog).toContainText('The linter finds no problems');
   expect(model.requests).toHaveLength(2);
   expect(model.requests[1]?.messages.map(({ content }) => content)).toEqual([
@@ -52,7 +55,7 @@ test('a description becomes a corrected and tested draft', async ({ page, cluste
   await expect(yaml(page)).toContainText('untitled');
   await expectAccessible(page);
 
-  await submit(page, 'Apply to the draft');
+  await submit(page, 'Apply to the draft', { source: 'drafting/DraftingButton.tsx', changes: 0 });
   await expect(yaml(page)).toContainText('then: end');
   await button(page, 'Undo').click();
   await expect(yaml(page)).toContainText('untitled');

@@ -27,7 +27,7 @@ test('a double click starts one workflow, and a page acts only for the user that
     return button(page.getByRole('dialog'), 'Start');
   };
 
-  await pressOnce(await open());
+  await pressOnce(await open(), { source: 'pages/definitions/StartDialog.tsx' });
   await expect(page).toHaveURL(/workflow\?/);
   expect(await count()).toBe(1);
 
@@ -59,8 +59,16 @@ test('a step that was settled as done is shown as done', async ({ page, cluster 
   await page.goto(workflowUrl('intent', 'paid'));
   await button(why(page), /^Settle/).click();
   await page.getByLabel('Outcome').selectOption('done');
-  await page.getByLabel('Output (optional)').fill('{}');
+  await expect(button(page.getByRole('dialog'), 'Settle')).toBeDisabled();
+  await page.getByLabel('Do not continue the workflow yet').check();
   await submit(page, 'Settle');
+
+  await expect(why(page)).toContainText('Waiting for the output of charge');
+  await button(why(page), 'Settle as done').click();
+  await expect(button(page.getByRole('dialog'), 'Settle')).toBeDisabled();
+  await expect(page.getByLabel('Do not continue the workflow yet')).toBeHidden();
+  await page.getByLabel('Output', { exact: true }).fill('{}');
+  await submit(page, 'Settle', { source: 'pages/workflow/actions/Settle.tsx' });
 
   await expect(task(page, 'charge')).toHaveAttribute('data-state', 'visited');
   await page.getByRole('tab', { name: 'Timeline' }).click();
@@ -81,14 +89,14 @@ test('the limit of one key is raised alone, and no limit is replaced unseen', as
   await page.goto('/n/intent/limits');
   await button(page, 'Edit pawl.runs.teams for red').click();
   await page.getByLabel('Runs at once').fill('3');
-  await submit(page, 'Save');
+  await submit(page, 'Save', { source: 'pages/namespace/LimitDialog.tsx' });
 
   await button(page, 'Set limits').click();
   await page.getByLabel('Step type').fill('pawl.runs.teams');
   const each = page.getByRole('group', { name: 'For each key' }).getByLabel('Runs at once');
   await expect(each).toHaveValue('1');
   await each.fill('2');
-  await submit(page, 'Save');
+  await submit(page, 'Save', { source: 'pages/namespace/LimitDialog.tsx' });
   expect(await cluster.api('GET', path)).toMatchObject({
     settings: { key: '.team', each: { running: 2 }, keys: { red: { running: 3 } } },
   });
@@ -122,4 +130,46 @@ test('a cluster that does not answer is not called healthy', async ({ page }) =>
   await expect(page.getByRole('main')).toContainText('Failures tolerated');
   await page.route('**/v1/cluster', (route) => route.abort());
   await expect(page.getByRole('main')).toContainText('No answer');
+});
+
+test('a double click on any other button acts once', async ({ page, cluster }) => {
+  const task = '{ call: pawl.human, with: { title: Sign, groups: [staff] } }';
+  const source = definition('signing').replace(/\{ call: .*/, task);
+  await cluster.api('POST', `${API}/definitions`, source);
+  for (const workflowId of ['a', 'b'])
+    await cluster.api('POST', `${API}/workflows`, { definition: 'signing', workflowId });
+
+  await page.goto('/inbox');
+  await page.getByRole('link', { name: 'Sign' }).first().click();
+  await pressOnce(button(page, 'Claim'), { source: 'inbox/TaskPage.tsx' });
+  await pressOnce(button(page, 'Complete'), { source: 'inbox/DecisionForm.tsx' });
+
+  const batch = { operation: 'pause', ids: ['a', 'b', 'c'], rate: '1/h' };
+  const { batchId } = await cluster.api<Schemas['Batch']>('POST', `${API}/batches`, batch);
+  await page.goto(`/n/intent/batches?id=${batchId}`);
+  await button(page, 'Stop the batch').click();
+  await submit(page, 'Stop', { source: 'pages/search/BatchesPage.tsx' });
+
+  await cluster.api('POST', '/v1/credentials', { name: 'gone', permissions: ['read'] });
+  await page.getByRole('link', { name: 'Credentials' }).click();
+  await button(page, 'Revoke gone').click();
+  await submit(page, 'Revoke', { source: 'pages/cluster/CredentialsPage.tsx' });
+
+  const searched = { changes: 0, until: () => expect(page).toHaveURL(/q=signing/) };
+  await page.getByRole('link', { name: 'Audit log' }).click();
+  await field(page, 'Filter').fill('signing');
+  await pressOnce(button(page, 'Search'), { source: 'pages/cluster/AuditPage.tsx', ...searched });
+  await page.getByRole('link', { name: 'Workflows' }).click();
+  await field(page, 'Query').fill('signing');
+  await pressOnce(button(page, 'Search'), { source: 'pages/search/QueryInput.tsx', ...searched });
+
+  await button(page, 'Save view').click();
+  await field(page.getByRole('dialog'), 'Name').fill('Mine');
+  await submit(page, 'Save', { source: 'pages/lists/SavedViews.tsx', changes: 0 });
+  await expect(page.getByRole('link', { name: 'Mine' })).toHaveCount(1);
+
+  await page.getByLabel('Namespace').selectOption({ label: 'Other…' });
+  await field(page.getByRole('dialog'), 'Name').fill('elsewhere');
+  await submit(page, 'Open', { source: 'shell/namespaces.tsx', changes: 0 });
+  await expect(page).toHaveURL(/\/n\/elsewhere/);
 });

@@ -65,7 +65,7 @@ test('a list has columns, saved views, times with a zone, and CSV', async ({ pag
   await button(page, 'Columns').click();
   await page.getByRole('dialog').getByLabel('weight').check();
   await page.getByRole('dialog').getByLabel('Attributes').uncheck();
-  await submit(page, 'Apply');
+  await submit(page, 'Apply', { source: 'pages/lists/ColumnChoice.tsx', changes: 0 });
   await expect(page.getByRole('columnheader', { name: 'weight' })).toBeVisible();
   await link(page, 'Failed').click();
   await expect(button(page, 'Clear selection')).toBeHidden();
@@ -83,7 +83,7 @@ test('a list has columns, saved views, times with a zone, and CSV', async ({ pag
   await page.route(/limit=1000/, (route) => route.abort());
   await button(page, 'Export CSV').click();
   await expect(page.getByRole('dialog')).toContainText('Nothing was exported');
-  await submit(page, 'Close');
+  await submit(page, 'Close', { source: 'pages/lists/ExportButton.tsx', changes: 0 });
   await page.evaluate(() => {
     Storage.prototype.setItem = () => {
       throw new Error('full');

@@ -99,7 +99,7 @@ test('bulk dialogs count the errors, and act on the chosen one', async ({
   const dialog = page.getByRole('dialog');
   await page.goto('/n/marks/incidents');
   await button(page, 'Resolve all at pay › pay').click();
-  await expect(dialog.getByRole('group')).toContainText(/400 · such as.* 4/);
+  await expect(dialog.getByRole('group')).toContainText(/3 different errors.*400 · bank.* 2/);
   await button(dialog, 'Retry (4)').click();
   await expect(dialog).toContainText('Retried 0; 4 rejected');
   await page.keyboard.press('Escape');
@@ -110,7 +110,7 @@ test('bulk dialogs count the errors, and act on the chosen one', async ({
   await dialog.getByLabel('Action').selectOption('terminate');
   await expectAccessible(page);
   await page.screenshot({ path: info.outputPath('errors.png') });
-  await submit(page, 'Terminate 1 workflow');
+  await submit(page, 'Terminate 1 workflow', { source: 'pages/search/BulkDialog.tsx' });
   await expect
     .poll(() => found(cluster, 'definition = pay and status = terminated'))
     .toEqual(['pay0']);

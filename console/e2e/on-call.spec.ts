@@ -70,7 +70,7 @@ test('a bad version and an outage are repaired in bulk', async ({ page, cluster 
 
   await page.goto('/n/on-call/definition?name=order&tab=versions');
   await button(page, 'Withdraw version 1.1.0').click();
-  await submit(page, 'Withdraw');
+  await submit(page, 'Withdraw', { source: 'pages/definitions/DefinitionPage.tsx' });
   await expect(page.getByRole('row', { name: /1\.0\.0/ })).toContainText('Latest');
 
   await page.goto('/n/on-call/incidents');

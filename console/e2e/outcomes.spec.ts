@@ -125,7 +125,7 @@ test('an incident shows its effect, and only repairs that can work', async ({ pa
   await button(why(page), 'Settle').click();
   await expect(page.getByRole('dialog').getByLabel('Outcome')).toHaveValue('');
   await page.getByRole('dialog').getByLabel('Outcome').selectOption('done');
-  await page.getByRole('dialog').getByLabel('Output (optional)').fill('{"id": 7}');
+  await page.getByRole('dialog').getByLabel('Output', { exact: true }).fill('{"id": 7}');
   await submit(page, 'Settle');
   await expectStatus(page, 'Completed');
 });
@@ -232,7 +232,7 @@ test('Resolve all offers the groups, and retries no unknown outcome', async ({
   await expectAccessible(page);
   await page.screenshot({ path: info.outputPath('groups.png') });
   await dialog.getByRole('radio', { name: /^403/ }).check();
-  await submit(page, 'Retry (2)');
+  await submit(page, 'Retry (2)', { source: 'pages/namespace/IncidentsPage.tsx' });
 
   await open();
   await dialog.getByRole('radio', { name: /^422/ }).check();
@@ -294,4 +294,30 @@ test('a block is harmless or has an undo', async ({ page }) => {
   await expect(harmless).toBeHidden();
   await choose(page, 'Undo with', 'Nothing');
   await expect(harmless).not.toBeChecked();
+});
+
+test('a doubtful value has one recommended action, and a delayed start its time', async ({
+  page,
+  cluster,
+}) => {
+  await deploy(cluster, 'doubt', '', "pay: {call: pay, with: {to: 'user ${ .nmae }'}}");
+  const start = { definition: 'doubt', input: { name: 'Ada' } };
+  await cluster.api('POST', `${API}/workflows`, { ...start, workflowId: 'doubt' });
+  await page.goto(workflowUrl('outcomes', 'doubt'));
+  await expect(why(page)).toContainText('nmae');
+  await expect(why(page).locator('.notice > .row button')).toHaveText([
+    'Edit data',
+    'Other repairs',
+  ]);
+  await expect(why(page)).toContainText('If the data is wrong');
+
+  const startAt = new Date(Date.now() + 3_600_000).toISOString();
+  await cluster.api('POST', `${API}/workflows`, { ...start, workflowId: 'delayed', startAt });
+  await page.goto(workflowUrl('outcomes', 'delayed'));
+  await expect(why(page)).toContainText('Waiting for its start time');
+  await expect(why(page).locator('time')).toHaveAttribute('datetime', startAt);
+  await button(page, 'Actions').click();
+  await expect(page.getByRole('menuitem', { name: /^(Retry|Skip|Edit data|Move)$/ })).toHaveCount(
+    0,
+  );
 });

@@ -1,6 +1,6 @@
 import type { Schemas } from '../src/api/client';
 import { expect, expectAccessible, test } from './fixtures';
-import { button, DEMO_PAGES, submit, visit, why, workflowUrl } from './support/pages';
+import { button, DEMO_PAGES, submit, visit, why, workflowUrl, type Covered } from './support/pages';
 
 test('every page shows the demo, is accessible and fits 768 and 360 pixels', async ({ page }) => {
   await page.goto('/n/shop/audit');
@@ -32,19 +32,30 @@ test('the demo has a process of blocks, and no false warning', async ({ page, cl
   await visit(page, '/n/shop/designer?definition=equipment&version=1.0.0', 'No problems');
 });
 
-test('schedules, limits, workers and nodes can be controlled', async ({ page }) => {
+test('schedules, limits, workers and nodes can be controlled', async ({ page, cluster }) => {
   const row = (text: string) => page.getByRole('row').filter({ hasText: text });
-  const confirm = async (verb: string, subject: string) => {
+  const confirm = async (verb: string, subject: string, covered: Covered) => {
     await button(page, `${verb} ${subject}`).click();
-    await submit(page, verb);
+    await submit(page, verb, covered);
   };
   await page.goto('/n/shop/schedules');
-  await confirm('Pause', 'the schedule of restock');
+  const nextStart = row('restock').getByRole('cell').nth(3);
+  await expect(nextStart.locator('time')).toBeVisible();
+  await confirm('Pause', 'the schedule of restock', {
+    source: 'pages/namespace/SchedulesPage.tsx',
+  });
   await expect(row('restock')).toContainText('Paused');
+  await expect(nextStart).toHaveText('–');
   const lastRun = row('restock').getByRole('link', { name: 'Open' });
   const before = await lastRun.getAttribute('href');
-  await confirm('Trigger', 'the schedule of restock');
+  await confirm('Trigger', 'the schedule of restock', {
+    source: 'pages/namespace/SchedulesPage.tsx',
+  });
   await expect(lastRun).not.toHaveAttribute('href', before ?? '');
+  await confirm('Resume', 'the schedule of restock', {
+    source: 'pages/namespace/SchedulesPage.tsx',
+  });
+  await expect(nextStart.locator('time')).toBeVisible();
 
   await page.getByRole('link', { name: 'Limits' }).click();
   await button(page, 'Set limits').click();
@@ -55,19 +66,22 @@ test('schedules, limits, workers and nodes can be controlled', async ({ page }) 
   await page.getByLabel('Rate limit').fill('5/m');
   await submit(page, 'Save');
   await expect(row('fax/send')).toContainText('5/m');
-  await confirm('Remove', 'the limits of fax/send');
+  await confirm('Pause', 'fax/send', { source: 'pages/namespace/LimitsPage.tsx' });
+  await cluster.api('POST', '/v1/namespaces/shop/limits/fax%2Fsend/resume', {});
+  await confirm('Remove', 'the limits of fax/send', { source: 'pages/namespace/LimitsPage.tsx' });
   await expect(row('fax/send')).toBeHidden();
 
   await page.getByRole('link', { name: 'Workers' }).click();
-  await confirm('Drain', 'inventory');
+  await confirm('Drain', 'inventory', { source: 'pages/namespace/WorkersPage.tsx' });
   await expect(row('inventory.count')).toContainText('Drained');
-  await confirm('Resume', 'inventory');
+  await confirm('Resume', 'inventory', { source: 'pages/namespace/WorkersPage.tsx' });
 
   await page.getByRole('link', { name: 'Nodes' }).click();
   const follower = row('Follower').first().getByRole('button');
   const name = await follower.innerText();
   await follower.click();
-  await confirm('Transfer leadership', `to ${name}`);
+  await confirm('Defragment', name, { source: 'pages/cluster/NodesPage.tsx' });
+  await confirm('Transfer leadership', `to ${name}`, { source: 'pages/cluster/NodesPage.tsx' });
   await expect(row('Leader').getByRole('button')).toHaveText(name);
 });
 

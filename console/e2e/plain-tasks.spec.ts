@@ -18,7 +18,7 @@ import {
 } from './support/analyst';
 import { addNamed, card, cards } from './support/blocks';
 import { ROOT } from './support/cluster';
-import { button, task } from './support/pages';
+import { button, pressOnce, task } from './support/pages';
 
 const FORM = 'Start form';
 
@@ -60,7 +60,10 @@ test('a released complaint is edited, converted and deployed', async ({ page, cl
   await expect(field(dialog, 'Changes in behaviour')).toContainText('Published events no longer');
   await expectAccessible(page);
   await screenshot(page, 'convert-changes');
-  await button(dialog, 'Create the new draft').click();
+  await pressOnce(button(dialog, 'Create the new draft'), {
+    source: 'designer/convert/ConvertDialog.tsx',
+    changes: 0,
+  });
   await expect(cards(page)).toHaveText([
     'Ask customer',
     'Answer',
@@ -78,7 +81,7 @@ test('a released complaint is edited, converted and deployed', async ({ page, cl
   await button(page, 'Deploy').click();
   await expect(dialog).toContainText('may not be based');
   await expect(dialog).toContainText(/No connector serves the mail server.*group "support"/);
-  await button(dialog, 'Deploy 1.1.0').click();
+  await pressOnce(button(dialog, 'Deploy 1.1.0'), { source: 'designer/DeployDialog.tsx' });
   await expect(dialog).toContainText('Deployed');
 
   await page.goBack();

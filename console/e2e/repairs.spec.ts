@@ -123,11 +123,11 @@ test('a backfill is counted, shows its progress and is stopped', async ({ page, 
   await expect(button(dialog, 'Backfill')).toBeDisabled();
   await dialog.getByLabel('From').fill('2021-01-01T00:00');
   await dialog.getByLabel('Until').fill('2024-01-01T00:00');
-  await submit(page, 'Start 1,095 workflows');
+  await submit(page, 'Start 1,095 workflows', { source: 'pages/namespace/Backfill.tsx' });
   const row = page.getByRole('row', { name: /daily/ });
   await expect(row).toContainText('1 of 1,095');
   await button(page, 'Stop backfill of daily').click();
-  await submit(page, 'Stop backfill');
+  await submit(page, 'Stop backfill', { source: 'pages/namespace/Backfill.tsx' });
   await expect(row).toContainText('Active');
 });
 
@@ -135,10 +135,10 @@ test('the panel stays with a drained leader', async ({ page, cluster }) => {
   const { leader } = await cluster.api<Schemas['Cluster']>('GET', '/v1/cluster');
   await page.goto('/n/repairs/nodes');
   await button(page, `Drain ${leader}`).click();
-  await submit(page, 'Drain');
+  await submit(page, 'Drain', { source: 'pages/cluster/NodesPage.tsx' });
   await expect(page.getByRole('row', { name: `${leader} Follower Drained` })).toBeVisible();
   await button(page, `Resume ${leader}`).click();
-  await submit(page, 'Resume');
+  await submit(page, 'Resume', { source: 'pages/cluster/NodesPage.tsx' });
 });
 
 test('a start is queued from the form, and links to the run ahead', async ({ page, cluster }) => {

@@ -159,7 +159,7 @@ test('requester, approver and operator see one request', async ({ page, cluster 
   await enter('orderer', 'request', own);
   await button(page, 'Withdraw').click();
   await expect(page.getByRole('dialog')).toContainText('already done for it is undone');
-  await submit(page, 'Withdraw');
+  await submit(page, 'Withdraw', { source: 'inbox/OwnRequest.tsx' });
   await expect(page.getByText('Cancelled')).toBeVisible();
   await expect(line.getByRole('cell')).toHaveText(['Laptop', '1', '1 250.50 EUR']);
 });

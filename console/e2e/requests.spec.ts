@@ -1,7 +1,7 @@
 import type { Page } from '@playwright/test';
 import type { Schemas } from '../src/api/client';
 import { expect, expectAccessible, logIn, test } from './fixtures';
-import { button, submit, why } from './support/pages';
+import { button, pressOnce, submit, why } from './support/pages';
 
 const EQUIPMENT = `
 document:
@@ -86,7 +86,7 @@ test('an employee submits requests, and a deputy rejects one', async ({ page, cl
     await expect(item).toHaveAttribute('aria-invalid', 'true');
     await expectFits(page, 'form');
     await item.fill('Laptop');
-    await button(page, 'Submit').dblclick();
+    await pressOnce(button(page, 'Submit'), { source: 'inbox/RequestPage.tsx' });
     await expect(requests).toHaveText([/^Laptop.*In progress/]);
   });
 
@@ -117,7 +117,7 @@ test('an employee submits requests, and a deputy rejects one', async ({ page, cl
     await enter(await tokenOf('dispatcher', 'read', 'control'), '/n/supplies/tasks');
     await page.getByLabel('Select all shown rows').check();
     await button(page, 'Release').click();
-    await submit(page, 'Release');
+    await submit(page, 'Release', { source: 'pages/namespace/TaskDialog.tsx' });
     expect(JSON.stringify(await cluster.api('GET', tasks))).not.toContain('claimedBy');
     await page.getByLabel('User', { exact: true }).fill('buyer');
     await page.getByLabel('Select all shown rows').check();

@@ -60,7 +60,7 @@ test('a workflow is started from a form, fails and is repaired @first', async ({
   await dialog.getByLabel('Reason').fill('mistyped');
   await submit(page, 'Save');
   await button(why(page), 'Retry').click();
-  await submit(page, 'Retry');
+  await submit(page, 'Retry', { source: 'pages/workflow/actions/ControlDialog.tsx' });
 
   await expectStatus(page, 'Completed');
   await expect(task(page, 'receipt')).toHaveAttribute('data-state', 'visited');
@@ -101,7 +101,7 @@ test('an approval is sent from a form, and its incident is resolved by cause @fi
   await expect(task(page, 'approval')).toHaveAttribute('data-state', 'current');
   await button(why(page), 'Send signal').click();
   await page.getByRole('dialog').getByLabel('Approved').selectOption('Yes');
-  await submit(page, 'Send signal');
+  await submit(page, 'Send signal', { source: 'pages/workflow/actions/SignalDialog.tsx' });
   await expect(why(page)).toContainText('Incident at transfer');
 
   await page.getByRole('link', { name: 'Incidents' }).click();

@@ -34,26 +34,42 @@ export async function openAction(page: Page, name: string): Promise<Locator> {
   return page.getByRole('dialog');
 }
 
-/** Double-clicks a button that then disappears. Fails if that has made more than one request. */
-export async function pressOnce(target: Locator): Promise<void> {
+/** The dialog or form that a double click covers, for the census in test/forms.test.ts. */
+export interface Covered {
+  /** Its file in src/. */
+  source: string;
+  /** How many changes it sends to the cluster. Default: one. */
+  changes?: number;
+  /** Waits for its result, if its button stays. */
+  until?: () => Promise<unknown>;
+}
+
+function isChange(request: Request): boolean {
+  const isQuery = /\/(authoring\/\w+|batch-evaluations|mcp)$/.test(new URL(request.url()).pathname);
+  return request.method() !== 'GET' && !isQuery && !request.postData()?.includes('"dryRun":true');
+}
+
+/** Double-clicks a button that then disappears. Fails if that has made more than one change. */
+export async function pressOnce(target: Locator, covered?: Covered): Promise<void> {
   const page = target.page();
-  const ids: string[] = [];
+  const changes = new Map<unknown, string>();
   const onRequest = (request: Request) => {
-    // A change that takes several requests extends its ID for each.
-    const id = request.headers()['idempotency-key']?.slice(0, 36);
-    if (id && !ids.includes(id)) ids.push(id);
+    // A change that takes several requests extends its ID for each. One without an ID acts anew.
+    const id = request.headers()['idempotency-key']?.slice(0, 36) ?? request;
+    if (isChange(request)) changes.set(id, request.url());
   };
 
   page.on('request', onRequest);
   await target.dblclick();
-  await expect(target).toBeHidden();
+  await (covered?.until?.() ?? expect(target).toBeHidden());
+  if (covered) await expect.poll(() => [...changes.values()]).toHaveLength(covered.changes ?? 1);
+  else expect([...changes.values()].slice(1)).toEqual([]);
   page.off('request', onRequest);
-  expect(ids.slice(1)).toEqual([]);
 }
 
 /** Submits the open dialog, which enables its button only after a successful dry run. */
-export async function submit(page: Page, name: string | RegExp): Promise<void> {
-  await pressOnce(button(page.getByRole('dialog'), name));
+export async function submit(page: Page, name: string | RegExp, covered?: Covered): Promise<void> {
+  await pressOnce(button(page.getByRole('dialog'), name), covered);
   await expect(page.getByRole('dialog')).toBeHidden();
 }
 

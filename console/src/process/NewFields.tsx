@@ -1,18 +1,19 @@
-import { useMemo } from 'react';
+import { useMemo, useState } from 'react';
 import { formOf } from '../forms/schema';
 import { SchemaForm } from '../forms/SchemaForm';
 import { isObject } from '../lib/json';
-import { newFieldsSchema } from './record';
+import { newFieldsSchema, withNewCells } from './record';
 
 interface NewFieldsProps {
   /** The version to which the request migrates. */
   document: unknown;
   record: object;
-  value?: object;
-  onChange: (value?: object) => void;
+  /** Receives a change to the record. */
+  onChange: (change?: object) => void;
 }
 
-export default function NewFields({ document, record, value, onChange }: NewFieldsProps) {
+export default function NewFields({ document, record, onChange }: NewFieldsProps) {
+  const [entered, setEntered] = useState<unknown>({});
   const form = useMemo(() => {
     const schema = newFieldsSchema(document, record);
     return schema && formOf(schema);
@@ -24,8 +25,11 @@ export default function NewFields({ document, record, value, onChange }: NewFiel
       <h3>New fields</h3>
       <SchemaForm
         form={form}
-        value={value ?? {}}
-        onChange={(entered) => onChange(isObject(entered) ? entered : undefined)}
+        value={entered}
+        onChange={(value) => {
+          setEntered(value ?? {});
+          onChange(isObject(value) ? withNewCells(record, value) : undefined);
+        }}
       />
     </section>
   );

@@ -10,7 +10,7 @@ import { read } from '../designer/model/read';
 import { formSchema } from '../designer/model/record';
 import { placesOf, recordsOf } from '../designer/model/tree';
 import { taskName } from '../lib/format';
-import { valueAt } from '../lib/json';
+import { isObject, valueAt } from '../lib/json';
 import { branchOf, ownerOf } from './names';
 
 function editable(fields: Field[], withComputed = false): Field[] {
@@ -34,12 +34,44 @@ export function recordSchema(document: unknown) {
   return formSchema(editable(process?.fields ?? [], process?.format === 1));
 }
 
-/** Returns the schema of the fields that a version adds to a record. Later fields can stay empty. */
+const lacks = (record: unknown, { key, optional }: Field) =>
+  !optional && (valueAt(record, key) ?? null) === null;
+
+/** Returns the schema of the empty required cells of a list, with a group for each such row. */
+function newCellsSchema({ key, label, columns = [] }: Field, record: object) {
+  const rows = valueAt(record, key);
+  const groups = (Array.isArray(rows) ? rows : []).flatMap((row: unknown, at) => {
+    const empty = columns.filter((column) => isScalar(column) && lacks(row, column));
+    const title = `${label} ${at + 1}`;
+    return empty.length > 0 ? [[at, { ...formSchema(empty), title }] as const] : [];
+  });
+  const required = groups.map(([at]) => String(at));
+  const schema = { type: 'object', title: label, required, properties: Object.fromEntries(groups) };
+  return groups.length > 0 ? [[key, schema] as const] : [];
+}
+
+/** Returns the schema of the values that a version adds to a record. Later fields can stay empty. */
 export function newFieldsSchema(document: unknown, record: object) {
   const takesValues = valueAt(document, 'document', 'metadata', 'pawl', 'onMigrate') !== undefined;
   const fields = (takesValues && read(document)?.fields) || [];
-  const added = editable(fields).filter(({ key }) => !Object.hasOwn(record, key));
-  return added.length > 0 ? formSchema(added) : undefined;
+  const all = editable(fields);
+  const added = all.filter((field) => !Object.hasOwn(record, field.key) || lacks(record, field));
+  const cells = all.flatMap((field) => newCellsSchema(field, record));
+  if (added.length + cells.length === 0) return undefined;
+
+  const schema = formSchema(added);
+  return { ...schema, properties: { ...schema.properties, ...Object.fromEntries(cells) } };
+}
+
+/** A change replaces a list as a whole, so the cells that were entered join their stored rows. */
+export function withNewCells(record: object, entered: Record<string, unknown>) {
+  return Object.fromEntries(
+    Object.entries(entered).map(([key, value]) => {
+      const rows = valueAt(record, key);
+      if (!Array.isArray(rows) || !isObject(value)) return [key, value];
+      return [key, rows.map((row: object, at) => ({ ...row, ...(value[at] as object) }))];
+    }),
+  );
 }
 
 interface Group {

@@ -1,14 +1,21 @@
 import { useQuery } from '@tanstack/react-query';
 import { lazy, Suspense, useEffect, useMemo } from 'react';
 import { useDocument, useVersions } from '../api/definitions';
-import { settingsOf } from '../designer/model/marker';
+import { isDesigned, settingsOf } from '../designer/model/marker';
 import { valueAt } from '../lib/json';
 import { literal } from '../pages/search/completion';
 import { useCount } from '../pages/search/count';
 import { readMatches } from '../pages/search/list';
 import { useNamespace } from '../shell/session';
 import { Checkbox, Field, Notice, Select } from '../ui';
-import { ApprovedChoice, DeadlineChoice, InputChoice, type Choices } from './MigrationChoices';
+import {
+  ApprovalChoice,
+  ApprovedChoice,
+  DeadlineChoice,
+  EmptyChoice,
+  InputChoice,
+  type Choices,
+} from './MigrationChoices';
 import { RenamedTasks, type TaskMap } from './RenamedTasks';
 
 const NewFields = lazy(() => import('../process/NewFields'));
@@ -41,11 +48,11 @@ export function useTarget(query: string | undefined, version: string) {
   return { first, target: useDocument(namespace, first?.definition, version) };
 }
 
-/** Returns a record with the fields of a designed version. */
-function emptyRecord(document: unknown): object | undefined {
+/** Returns a record with the fields of a designed version. Each has a value, so none is asked for. */
+function filledRecord(document: unknown): object | undefined {
   const fields = valueAt(settingsOf(document), 'fields');
   if (!Array.isArray(fields)) return undefined;
-  return Object.fromEntries(fields.map((field) => [String(valueAt(field, 'key')), null]));
+  return Object.fromEntries(fields.map((field) => [String(valueAt(field, 'key')), true]));
 }
 
 /** Renamed tasks and new fields fit one version, so all matching runs must have the same. */
@@ -61,7 +68,7 @@ export function BulkMigration({ query, isListed, value, onChange }: BulkMigratio
   const source = useDocument(namespace, first?.definition, first?.version);
   const hasOneVersion = others === 0 && !isListed;
   const record = useMemo(
-    () => (hasOneVersion ? emptyRecord(source) : undefined),
+    () => (hasOneVersion ? filledRecord(source) : undefined),
     [hasOneVersion, source],
   );
   useEffect(() => {
@@ -97,6 +104,12 @@ export function BulkMigration({ query, isListed, value, onChange }: BulkMigratio
       {valueAt(target, 'document', 'metadata', 'pawl', 'onMigrate') !== undefined && (
         <ApprovedChoice value={value} onChange={choose} />
       )}
+      {isDesigned(target) && (
+        <>
+          <EmptyChoice value={value} onChange={choose} />
+          <ApprovalChoice value={value} onChange={choose} />
+        </>
+      )}
       {Boolean(others) && (
         <Notice>
           To choose renamed tasks or fill in new fields, search for the runs of one version.
@@ -116,7 +129,6 @@ export function BulkMigration({ query, isListed, value, onChange }: BulkMigratio
             key={value.version}
             document={target}
             record={record}
-            value={value.variables?.request}
             onChange={(request) => onChange({ ...value, variables: request && { request } })}
           />
         </Suspense>

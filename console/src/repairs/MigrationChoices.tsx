@@ -3,7 +3,7 @@ import { Checkbox, Field, Select } from '../ui';
 
 export type Choices = Pick<
   Schemas['MigrateRequest'],
-  'renewDeadlines' | 'keepApproved' | 'changeApproved' | 'accept'
+  'renewDeadlines' | 'keepApproved' | 'changeApproved' | 'accept' | 'leaveEmpty' | 'skipApprovals'
 >;
 
 interface ChoiceProps {
@@ -27,6 +27,26 @@ export function InputChoice({ value, onChange }: ChoiceProps) {
       label="Let a task read the result of another task than before"
       checked={value.accept ?? false}
       onChange={({ target }) => onChange({ accept: target.checked || undefined })}
+    />
+  );
+}
+
+export function EmptyChoice({ value, onChange }: ChoiceProps) {
+  return (
+    <Checkbox
+      label="Leave the new required values empty"
+      checked={value.leaveEmpty ?? false}
+      onChange={({ target }) => onChange({ leaveEmpty: target.checked || undefined })}
+    />
+  );
+}
+
+export function ApprovalChoice({ value, onChange }: ChoiceProps) {
+  return (
+    <Checkbox
+      label="Continue without the new approvals"
+      checked={value.skipApprovals ?? false}
+      onChange={({ target }) => onChange({ skipApprovals: target.checked || undefined })}
     />
   );
 }

@@ -36,7 +36,7 @@ export async function readDoubts(
 
 export function useDoubts(cause: Schemas['IncidentCause']): Map<string, Doubt> {
   const { data } = useQuery({
-    queryKey: ['api', 'doubts', cause.namespace, cause.cause, cause.count],
+    queryKey: ['api', 'doubts', cause.namespace, cause.cause, cause.count, cause.errors],
     queryFn: ({ signal }) => readDoubts(cause, signal),
     refetchInterval: 30_000,
   });

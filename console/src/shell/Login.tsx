@@ -1,8 +1,9 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import { api } from '../api/client';
 import { queryClient } from '../api/queries';
 import { Button, ErrorState, Field, Input, Notice, useTitle } from '../ui';
+import { UNRECORDED_LOGOUT } from './logOut';
 
 /** By the parameter `login`, with which the gateway reports a failed login. */
 const FAILURES = new Map([
@@ -29,6 +30,8 @@ export function Login() {
     // Nothing that an earlier credential read may stay.
     onSuccess: () => queryClient.resetQueries(),
   });
+  const [isUnrecorded] = useState(() => sessionStorage.getItem(UNRECORDED_LOGOUT) !== null);
+  useEffect(() => sessionStorage.removeItem(UNRECORDED_LOGOUT), []);
   const sso = useQuery({ queryKey: ['sso'], queryFn: () => api.get('/v1/sso', {}) });
   const providers = sso.data?.providers ?? [];
   const failure = FAILURES.get(new URLSearchParams(location.search).get('login') ?? '');
@@ -44,6 +47,12 @@ export function Login() {
         <img src="/favicon.svg" alt="" width={36} height={36} />
         <h1>Log in to pawl</h1>
         {failure && login.isIdle && <Notice tone="warning">{failure}</Notice>}
+        {isUnrecorded && (
+          <Notice tone="warning">
+            This browser is logged out, but the cluster did not answer. A copy of the session would
+            stay valid until it expires.
+          </Notice>
+        )}
         {sso.isError && !sso.data && <Notice tone="warning">Single sign-on is unavailable.</Notice>}
         {providers.map(({ issuer, label }) => (
           <a key={issuer} className="button primary sso" href={ssoUrl(issuer)}>

@@ -1,13 +1,13 @@
 import { useMutation } from '@tanstack/react-query';
 import { Fragment, Suspense, useEffect, useState, useSyncExternalStore } from 'react';
 import { Link, Navigate, Outlet, useLocation, useParams } from 'react-router';
-import { api } from '../api/client';
 import { isOutage, queryClient } from '../api/queries';
 import { discardDrafts } from '../forms/drafts';
 import { capitalize } from '../lib/format';
 import { useStore, writePreference } from '../lib/store';
 import { Button, Icon, Loading, toast, type IconName, TimeStyleMenu } from '../ui';
 import { inboxLink, pageLink } from './links';
+import { logOut } from './logOut';
 import { manualLink } from './manual';
 import { NamespaceSwitch } from './namespaces';
 import { hasOnlyInbox } from './permissions';
@@ -110,7 +110,7 @@ export function Account() {
   const { name, permissions } = useSession();
   const isDark = useStore(theme) === 'dark';
   const logout = useMutation({
-    mutationFn: () => api.delete('/v1/login', {}),
+    mutationFn: logOut,
     onSuccess() {
       discardDrafts();
       location.assign('/v1/sso/logout');

@@ -303,7 +303,7 @@ test('a migration names the required fields that only a return would fill', asyn
   const missing = async (options: object) => {
     const answer = await each.send('control', {
       action: 'migrate',
-      options: { version: '1.0.0', ...options },
+      options: { version: '1.0.0', leaveEmpty: true, ...options },
     });
     const named = answer.consequences?.filter(({ kind }) => kind === 'value-missing');
     return named?.map(({ title }) => title) ?? [];
@@ -314,11 +314,60 @@ test('a migration names the required fields that only a return would fill', asyn
 
   const request = { centre: 'A', ledger: 'B', lines: [{ city: 'Rome', nights: 1 }] };
   expect(await missing({ dryRun: true })).toEqual(['nights', 'centre', 'ledger']);
-  expect(await missing({ dryRun: true, variables: { request } })).toEqual([]);
+  await expect(missing({ leaveEmpty: false })).rejects.toThrow('migration-leaves-empty');
+  expect(await missing({ dryRun: true, leaveEmpty: false, variables: { request } })).toEqual([]);
 
   // After the correction, the request passes the block that fills the ledger.
   await each.send('decide', { task: each.task?.id, output: { answer: 'No' } });
   expect(await missing({})).toEqual(['nights', 'centre']);
+});
+
+test('a migration asks about each new approval that the request would skip', async () => {
+  const fields = [
+    kit.field('total', 'integer'),
+    kit.field('lines', 'list', { columns: [kit.field('city')] }),
+  ];
+  const approval = (id: string) =>
+    kit.person(id, {}, kit.answer('Yes'), kit.refusal('No', kit.stop('No')));
+  const above = (limit: number, ...blocks: Block[]) =>
+    kit.choice('size', kit.when(`total > ${limit}`, ...blocks));
+  const [boss, wait] = [approval('boss'), kit.person('wait')];
+  const [note, idle] = [kit.update('note', { total: '800' }), kit.person('idle')];
+  const cases: [before: Block[], after: Block[], isAsked: boolean][] = [
+    [[wait], [boss, wait], true],
+    [[wait], [wait, boss], false],
+    [[wait], [kit.person('form'), wait], false],
+    [[wait], [above(500, boss), wait], true],
+    [[wait], [above(900, boss), wait], false],
+    [[above(900, boss), wait], [above(500, boss), wait], true],
+    [[above(900, boss), wait], [above(850, boss), wait], false],
+    [[above(500, wait)], [above(500, boss, wait)], true],
+    [
+      [kit.choice('size', kit.when('total > 900', note), kit.otherwise(wait))],
+      [kit.choice('size', kit.when('total > 900', boss, note), kit.otherwise(wait))],
+      false,
+    ],
+    [[kit.parallel('p', [idle], [wait])], [kit.parallel('p', [idle, boss], [wait])], false],
+    [[kit.parallel('p', [idle], [wait])], [kit.parallel('p', [idle], [boss, wait])], true],
+    [[kit.parallel('p', [note], [wait])], [kit.parallel('p', [note, boss], [wait])], true],
+    [[kit.each('e', 'lines', wait)], [kit.each('e', 'lines', wait, boss)], false],
+    [[kit.each('e', 'lines', wait)], [kit.each('e', 'lines', boss, wait)], true],
+  ];
+
+  const outcomes: string[] = [];
+  for (const [at, [before, after]] of cases.entries()) {
+    const input = { total: 800, lines: [{ city: 'Rome' }] };
+    const migrate = await waiting(`skip-${at}`, kit.processOf(fields, before, 'Done'), input);
+    outcomes.push(
+      await migrate(kit.processOf(fields, after, 'Done')).then(
+        () => 'accepted',
+        (error: Error) => (JSON.parse(error.message) as { reason: string }).reason,
+      ),
+    );
+  }
+  expect(outcomes).toEqual(
+    cases.map(([, , isAsked]) => (isAsked ? 'migration-skips-approval' : 'accepted')),
+  );
 });
 
 test('an edit does not outlast a migration of the block that failed again', async () => {

@@ -13,7 +13,7 @@ import { tryParseJson } from '../../lib/json';
 import { useBlocksOfRow } from '../../process/context';
 import { titleOf, withTitles } from '../../process/names';
 import { keyOf, readDoubts, useDoubts } from '../../repairs/doubts';
-import { ErrorChoice } from '../../repairs/ErrorChoice';
+import { ErrorChoice, errorLabel, GroupMessages, totalOf } from '../../repairs/ErrorChoice';
 import { pageLink, searchLink } from '../../shell/links';
 import { useDenial, useNamespace } from '../../shell/session';
 import {
@@ -53,21 +53,23 @@ function usePlace(cause: Cause): string {
 
 const SETTLED = 'Settled, and ready to be resolved';
 
-/** Returns the node's groups of the errors of a cause, each named by its status and an example. */
+/** Returns the node's groups of the errors of a cause. */
 function useErrorGroups(cause: Cause) {
   const blocks = useBlocksOfRow(cause, cause.task);
   const isHidden = useDenial('read') !== undefined;
   const doubts = [...useDoubts(cause).values()];
   const errors: Schemas['IncidentError'][] = cause.errors ?? [cause];
 
-  return errors.map(({ cause: id, count, type, status, detail }) => {
+  return errors.map((error) => {
+    const { cause: id, count, type, effect, messages } = error;
     const settled = doubts.filter(({ group, isSettled }) => group === id && isSettled).length;
-    if (settled === count) return { id, count, label: SETTLED };
+    if (settled === count)
+      return { id, count, label: effect === 'done' ? 'Settled as done' : SETTLED };
 
     const kind = type?.split('/').findLast(Boolean);
-    const example = isHidden && kind ? sentence(kind) : `such as ${withTitles(blocks, detail)}`;
-    const parts = [status, example, settled > 0 && `${settled} settled`];
-    return { id, count, label: parts.filter(Boolean).join(' · ') };
+    const detail = isHidden && kind ? sentence(kind) : withTitles(blocks, error.detail);
+    const label = errorLabel({ ...error, detail }) + (settled > 0 ? ` · ${settled} settled` : '');
+    return { id, count, label, effect, messages };
   });
 }
 
@@ -167,10 +169,9 @@ function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }
   const leftOut = (shown?.incidents.length ?? 0) - (chosen?.length ?? 0);
   const doubted = shown?.incidents.find(isInDoubt);
   const toSettle = (doubted && shown?.doubts.get(keyOf(doubted))?.group) ?? only ?? cause.cause;
-  // The advice is for one example, which a chosen group may not contain.
-  const mayHaveEffect =
-    advice?.effect === 'unknown' &&
-    (only === undefined || shown?.incidents.some((each) => keyOf(each) === keyOf(cause)));
+  const mayHaveEffect = groups.some(
+    ({ id, effect }) => effect === 'unknown' && id === (only ?? id),
+  );
   const labelOf = (name: Resolution) => verdicts[name]?.label ?? sentence(name);
   const done = verdicts[resolution] ? 'Decided' : DONE[resolution];
   const body = {
@@ -255,7 +256,12 @@ function ResolveDialog({ cause, onClose }: { cause: Cause; onClose: () => void }
             : 'Counting…'
         }
       />
-      <ErrorChoice groups={groups} value={only} onChange={setOnly} />
+      <ErrorChoice
+        groups={groups}
+        unlisted={cause.count - totalOf(groups)}
+        value={only}
+        onChange={setOnly}
+      />
       {error && <ErrorState error={error} />}
       <Field label="Action" hint={verdicts[resolution]?.effect ?? RESOLUTIONS[resolution]}>
         <Select
@@ -340,13 +346,25 @@ export function CauseLink({ cause }: { cause: Cause }) {
 
 /** Each count leads to the workflows with that error, where a bulk action can change them. */
 function CauseErrors({ cause }: { cause: Cause }) {
-  return useErrorGroups(cause).map(({ id, count, label }) => (
-    <p key={id}>
-      <Link to={searchLink(cause.namespace, `@cause = "${id}"`)}>{plural(count, 'incident')}</Link>
-      {' · '}
-      {label}
-    </p>
-  ));
+  const groups = useErrorGroups(cause);
+  const rest = cause.count - totalOf(groups);
+  return (
+    <>
+      {groups.map((group) => (
+        <div key={group.id}>
+          <p>
+            <Link to={searchLink(cause.namespace, `@cause = "${group.id}"`)}>
+              {plural(group.count, 'incident')}
+            </Link>
+            {' · '}
+            {group.label}
+          </p>
+          <GroupMessages group={group} />
+        </div>
+      ))}
+      {rest > 0 && <p>{plural(rest, 'incident')} with less frequent errors</p>}
+    </>
+  );
 }
 
 function ResolveButton({ cause, onClick }: { cause: Cause; onClick: () => void }) {

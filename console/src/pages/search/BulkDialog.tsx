@@ -8,7 +8,7 @@ import { capitalize, plural } from '../../lib/format';
 import { tryParseJson } from '../../lib/json';
 import { BulkMigration, useTarget, type Migration } from '../../repairs/BulkMigration';
 import { BulkSettlement, type Effect } from '../../repairs/BulkSettlement';
-import { ErrorChoice, groupMessages } from '../../repairs/ErrorChoice';
+import { ErrorChoice } from '../../repairs/ErrorChoice';
 import { Evaluation } from '../../repairs/Evaluation';
 import { pageLink } from '../../shell/links';
 import { useNamespace } from '../../shell/session';
@@ -16,7 +16,7 @@ import { Checkbox, ErrorState, Field, Input, Notice, Select, TextArea } from '..
 import { ReasonField } from '../common';
 import type { WorkflowRow } from './columns';
 import { useCount } from './count';
-import { errorsBeside, narrowTo, readStopped, RUN_IDS_MAX, STOPPED_MAX } from './errors';
+import { groupsBeside, groupsOf, narrowTo, readStopped, STOPPED_MAX } from './errors';
 import { readMatches } from './list';
 
 type Operation = Schemas['BatchOperation'];
@@ -58,14 +58,12 @@ function useExisting(namespace: string, query: string) {
   });
 }
 
-const TOO_MANY = `More than ${RUN_IDS_MAX} workflows have this error after another one. Narrow the search, or resolve the error on the Incidents page.`;
-
 function useErrors(namespace: string, query?: string) {
   return useQuery({
     queryKey: ['errors', namespace, query],
     async queryFn({ signal }) {
       const runs = await readStopped(namespace, query ?? '', signal);
-      return { runs, groups: groupMessages(runs.flatMap(({ errors }) => [...errors])) };
+      return { runs, groups: groupsOf(runs) };
     },
     enabled: query !== undefined,
     staleTime: Infinity,
@@ -92,8 +90,7 @@ export default function BulkDialog({ search, selected, onClose }: BulkDialogProp
   const [only, setOnly] = useState<string>();
   const [migration, setMigration] = useState<Migration>({ version: '' });
   const stopped = errors.data?.runs ?? [];
-  const narrowed = matching && only ? narrowTo(only, matching, stopped) : matching;
-  const isTooMany = matching !== undefined && narrowed === undefined;
+  const narrowed = matching && only ? narrowTo(only, matching) : matching;
   const count = useCount(namespace, narrowed ?? '', narrowed !== undefined);
   const total = narrowed === undefined ? undefined : count.data;
   const error = existing.error ?? count.error ?? errors.error;
@@ -145,7 +142,6 @@ export default function BulkDialog({ search, selected, onClose }: BulkDialogProp
   const listed = plural(entries.length, scope === 'keys' ? 'key' : 'workflow');
   let obstacle: string | undefined;
   if (isListed) obstacle = entries.length ? undefined : 'The list is empty.';
-  else if (isTooMany) obstacle = TOO_MANY;
   else if (total === 0) obstacle = 'No workflow matches.';
   else if (!total || !errors.data) obstacle = 'The workflows have not been counted yet.';
   return (
@@ -178,8 +174,6 @@ export default function BulkDialog({ search, selected, onClose }: BulkDialogProp
         </Field>
       ) : error ? (
         <ErrorState error={error} />
-      ) : isTooMany ? (
-        <Notice role="status" tone="warning" title={TOO_MANY} />
       ) : (
         <Notice
           role="status"
@@ -203,7 +197,7 @@ export default function BulkDialog({ search, selected, onClose }: BulkDialogProp
       {!isListed && errors.data && (
         <ErrorChoice
           groups={errors.data.groups}
-          beside={only ? groupMessages(errorsBeside(only, stopped)) : []}
+          beside={only ? groupsBeside(only, stopped) : []}
           value={only}
           onChange={setOnly}
         />

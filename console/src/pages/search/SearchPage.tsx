@@ -15,12 +15,14 @@ import { SavedViews } from '../lists/SavedViews';
 import { ClearSelection, useSelection } from '../lists/selection';
 import { searchColumns, workflowCells, type WorkflowRow } from './columns';
 import { literal, queryOf, type Vocabulary } from './completion';
-import { RUN_IDS_MAX } from './errors';
 import { useCount } from './count';
 import { FILTERS, splitFilter, withFilter } from './filters';
 import { workflowPages } from './list';
 import { QueryInput } from './QueryInput';
 import { RequestSearch, useRequestSearch } from './RequestSearch';
+
+/** A query has room for this many run IDs beside the search. */
+const RUN_IDS_MAX = 50;
 
 const BulkDialog = lazy(() => import('./BulkDialog'));
 

@@ -1,30 +1,41 @@
-import { expect, test, vi } from 'vitest';
-import { errorsBeside, narrowTo, readStopped } from './errors';
+import { expect, test } from 'vitest';
+import { groupsBeside, groupsOf } from './errors';
 
-const get = vi.hoisted(() => vi.fn());
-vi.mock('../../api/client', () => ({ api: { get } }));
+const error = (cause: string, detail: string, task = '/do/0/pay') => ({
+  cause,
+  detail,
+  task,
+  status: 500,
+  effect: 'none',
+});
+const run = (...errors: ReturnType<typeof error>[]) => ({ definition: 'order', errors });
 
-test('each error of a matching run counts once', async () => {
-  const [long, cut] = ['€'.repeat(200), '€'.repeat(166)];
-  const incidents = (run: string, ...details: string[]) =>
-    details.map((detail) => ({ run, detail }));
-  for (const page of [
-    { workflows: [{ run: 'a', definition: 'pay', errorMessage: cut }] },
-    { causes: [{ definition: 'other' }], next: '1' },
-    { causes: [{ definition: 'pay' }] },
-    { incidents: [...incidents('a', long), ...incidents('unmatched', 'stolen')], next: '1' },
-    { incidents: incidents('a', 'down', 'down') },
-  ])
-    get.mockResolvedValueOnce(page);
-  const runs = await readStopped('shop', 'q', new AbortController().signal);
-  expect(runs.map(({ errors }) => [...errors])).toEqual([[cut, 'down']]);
-  expect(errorsBeside('down', runs)).toEqual([cut]);
+test('a group is the one that the node names, and lists its distinct messages', () => {
+  const runs = [
+    run(error('b', 'down')),
+    ...['no 1', 'no 2', 'no 2'].map((detail) => run(error('a', detail))),
+  ];
+  expect(groupsOf(runs)).toEqual([
+    {
+      id: 'a',
+      count: 3,
+      label: '500 · no effect · such as no 1',
+      messages: [
+        { detail: 'no 1', count: 1 },
+        { detail: 'no 2', count: 2 },
+      ],
+    },
+    {
+      id: 'b',
+      count: 1,
+      label: '500 · no effect · down',
+      messages: [{ detail: 'down', count: 1 }],
+    },
+  ]);
 });
 
-test('a choice names the runs that @error would miss, or is rejected', () => {
-  const run = { run: 'a', listed: 'first', errors: new Set(['first', 'second']) };
-  const many = Array.from({ length: 51 }, () => run);
-  expect(narrowTo('second', 'q', [run])).toBe('q and (@error = "second" or @run in (a))');
-  expect(narrowTo('first', 'q', many)).toBe('q and (@error = "first")');
-  expect(narrowTo('second', 'q', many)).toBeUndefined();
+test('equal errors at two tasks are told apart, and a choice names the other one', () => {
+  const runs = [run(error('a', 'down'), error('b', 'down', '/do/1/ship')), run(error('c', 'gone'))];
+  expect(groupsOf(runs)[1]?.label).toBe('order › ship · 500 · no effect · down');
+  expect(groupsBeside('a', runs).map(({ id, count }) => [id, count])).toEqual([['b', 1]]);
 });

@@ -66,6 +66,7 @@ export function incidentActions(
         stepKey: wait.keys?.join(', '),
         preset,
         takesOutput: choice.needs === 'output',
+        isDone: wait.effect === 'done',
         isCompensation: incidentKindOf(wait) === 'compensation-exhausted',
       };
       return { ...shared, label: settleLabel(preset), onSelect: () => onSettle(step) };
@@ -82,6 +83,21 @@ export function incidentActions(
   });
 }
 
+/** The step has happened, by its worker's word or an operator's, and nothing has its output. */
+export const lacksOutput = ({ effect, choices = [] }: Schemas['Wait']) =>
+  effect === 'done' &&
+  choices.some(({ operation, needs }) => operation === 'settle' && needs === 'output');
+
+/** The code of a function has failed somewhere behind this line. */
+export function LastOperation({ wait: { failedFunction } }: Pick<IncidentProps, 'wait'>) {
+  if (!failedFunction?.source) return null;
+  return (
+    <p>
+      <strong>After:</strong> {failedFunction.source}
+    </p>
+  );
+}
+
 /** Shows what happened, and what is known about the effect. */
 export function Incident(props: IncidentProps) {
   const { summary = '', source, items, effect, notes = [] } = props.wait;
@@ -91,7 +107,9 @@ export function Incident(props: IncidentProps) {
   const place = source ?? (items && `item ${items.join(',')}`);
   return (
     <div className="incident stack">
+      {lacksOutput(props.wait) && <p>The workflow continues only with the output of this step.</p>}
       <div>
+        {lacksOutput(props.wait) && <strong>Its error: </strong>}
         <Traceback message={withTitles(summary)} />
       </div>
       <div>
@@ -100,6 +118,7 @@ export function Incident(props: IncidentProps) {
             <strong>At:</strong> {place}
           </p>
         )}
+        <LastOperation wait={props.wait} />
         {effect && (
           <p>
             <strong>Effect:</strong> {describeEffect(props.wait.harmless ? 'harmless' : effect)}

@@ -9,7 +9,7 @@ import { useDenial } from '../../shell/session';
 import { Time, type Tone } from '../../ui';
 import { Banner, type Action, type Message } from './Banner';
 import { Candidates } from './HumanTasks';
-import { Incident, incidentActions, type Repairs } from './Incident';
+import { Incident, incidentActions, lacksOutput, LastOperation, type Repairs } from './Incident';
 import {
   incidentKindOf,
   needsVerdict,
@@ -33,7 +33,7 @@ interface Explanation {
 }
 
 const EXPLANATIONS: Partial<Record<Wait['reason'], Explanation>> = {
-  failed: { title: 'Failed', tone: 'danger', operations: ['retry', 'set', 'skip'] },
+  failed: { title: 'Failed', tone: 'danger' },
   incident: { title: 'Incident', tone: 'danger', operations: ['retry', 'set', 'skip'] },
   'no-worker': { title: 'No worker', tone: 'warning', operations: ['skip'], page: 'workers' },
   'workers-busy': { title: 'Workers are busy', tone: 'warning', page: 'workers' },
@@ -58,6 +58,20 @@ const CLUSTER_PAUSED: Explanation = { title: 'The cluster is paused', tone: 'war
 
 function explain(wait: Wait): Explanation {
   return wait.values?.isCluster ? CLUSTER_PAUSED : (EXPLANATIONS[wait.reason] ?? RUNNING);
+}
+
+function titleOf(wait: Wait, taskName: (task: string) => string): string {
+  const { task, reason, failedFunction } = wait;
+  if (failedFunction) {
+    const { lastOperation } = failedFunction;
+    return lastOperation ? `The function failed after ${lastOperation}` : 'The function failed';
+  }
+
+  const { title } = explain(wait);
+  if (!task) return title;
+  if (reason === 'incident' && lacksOutput(wait))
+    return `Waiting for the output of ${taskName(task)}`;
+  return `${title} at ${taskName(task)}`;
 }
 
 /** Returns the link to the child workflow of a step, whose type is [NAMESPACE/]NAME:VERSION. */
@@ -174,8 +188,8 @@ export function Why({ workflow, waits, others, onOperation, onSignal }: WhyProps
   };
 
   const messageOf = (wait: Wait): Message => {
-    const { title: state, tone } = explain(wait);
-    const title = wait.task ? `${state} at ${taskName(wait.task)}` : state;
+    const { tone } = explain(wait);
+    const title = titleOf(wait, taskName);
     if (wait.choices) {
       const body = <Incident workflow={workflow} wait={wait} />;
       const actions = incidentActions(workflow, wait, handlers);
@@ -193,6 +207,7 @@ export function Why({ workflow, waits, others, onOperation, onSignal }: WhyProps
     const body = (
       <>
         <Reason wait={wait} />
+        <LastOperation wait={wait} />
         {wait.reason === 'human-task' && <Candidates args={step?.input} />}
         <StepProgress progress={wait.progress} log={wait.log} />
       </>

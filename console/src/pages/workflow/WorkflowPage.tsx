@@ -28,7 +28,7 @@ import { useHistory, useLiveUpdates, useRun, type RunState } from './live';
 import { loopFacts } from './history/loops';
 import {
   hasIncident,
-  isFailedFunction,
+  isRuledOut,
   OPERATIONS,
   type ControlBody,
   type Operation,
@@ -117,7 +117,7 @@ function Actions({ state, open }: { state: RunState; open: (dialog: OpenDialog) 
   };
   const items = (Object.keys(OPERATIONS) as Operation[])
     .filter((operation) => OPERATIONS[operation].applies(workflow, waits))
-    .filter((operation) => operation !== 'skip' || !waits.some(isFailedFunction))
+    .filter((operation) => !isRuledOut(operation, waits))
     .filter((operation) => !workflow.queuedBehind || QUEUED_OPERATIONS.includes(operation))
     .map((operation) => ({
       label: OPERATIONS[operation].label,

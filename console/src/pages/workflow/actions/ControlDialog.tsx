@@ -14,8 +14,10 @@ import { BlocksContext } from '../../../process/context';
 import { startsBlock, titleOf, withLabels, withTitles } from '../../../process/names';
 import { Consequences } from '../../../repairs/Consequences';
 import {
+  ApprovalChoice,
   ApprovedChoice,
   DeadlineChoice,
+  EmptyChoice,
   InputChoice,
   type Choices,
 } from '../../../repairs/MigrationChoices';
@@ -129,6 +131,16 @@ const TASK_HINTS: Partial<Record<Operation, string>> = {
   move: 'A task in the current list or in an enclosing one.',
 };
 
+/** The rejections of a migration that a choice in the dialog answers. */
+const QUESTIONS: unknown[] = [
+  'migration-changes-approved',
+  'migration-leaves-empty',
+  'migration-skips-approval',
+];
+
+const isGap = ({ kind }: Schemas['Consequence']) =>
+  kind === 'value-missing' || kind === 'approval-skipped';
+
 const RECORD_EFFECT = 'The page of the request shows the change. Approvals are not repeated.';
 
 /** `target` is the version of a migration, if that is shown as blocks. */
@@ -136,6 +148,10 @@ function rejectionText(error: Error, blocks: unknown, target: unknown): string {
   const { reason, values = {} } = error instanceof ApiError ? error : {};
   if (reason === 'migration-changes-approved')
     return `${String(values.title)} has been approved, and this version computes another value. Choose which one applies.`;
+  if (reason === 'migration-leaves-empty')
+    return 'This version requires values that the request does not have. Enter them, or choose to leave them empty.';
+  if (reason === 'migration-skips-approval')
+    return 'This version has an approval that the request would skip. Choose whether it continues without it.';
   if (reason === 'migration-lacks-data' && target && typeof values.reads === 'string')
     return `${withLabels(target, values.reads)}, which this request does not have. Fill in any new fields, or let the request finish in its version.`;
   return capitalize(withTitles(blocks, error.message));
@@ -290,21 +306,28 @@ export default function ControlDialog({
   const warning =
     followsRecord && result?.warning?.reason === 'arguments-computed' ? undefined : result?.warning;
   const choose = (changed: Choices) => setChoices({ ...choices, ...changed });
-  const needsChoice =
-    dryRun?.error instanceof ApiError && dryRun.error.reason === 'migration-changes-approved';
-  const asksApproved = 'keepApproved' in choices || needsChoice;
-  const isOverdue = dryRun?.error instanceof ApiError && dryRun.error.reason === 'deadline-passed';
-  const asksInput =
-    'accept' in choices ||
-    (dryRun?.error instanceof ApiError && dryRun.error.reason === 'migration-changes-input');
+  const obstacle = dryRun?.error instanceof ApiError ? dryRun.error.reason : undefined;
+  const asksApproved = 'keepApproved' in choices || obstacle === 'migration-changes-approved';
+  const isOverdue = obstacle === 'deadline-passed';
+  const asksInput = 'accept' in choices || obstacle === 'migration-changes-input';
 
-  // The operator sees both values before choosing one.
-  const ifChanged = useDryRun(
+  // A rejection names one obstacle, and the operator sees all of them before choosing.
+  const accepting = {
+    changeApproved: !choices.keepApproved,
+    leaveEmpty: true,
+    skipApprovals: true,
+  };
+  const ifAccepted = useDryRun(
     live.workflow,
     operation,
-    needsChoice ? { ...body, changeApproved: true } : undefined,
+    QUESTIONS.includes(obstacle) ? { ...body, ...accepting, accept: true } : undefined,
   );
-  const changed = (result ?? ifChanged?.data)?.variables;
+  const { variables: changed, consequences = [] } = result ?? ifAccepted?.data ?? {};
+  const has = (wanted: string) => consequences.some(({ kind }) => kind === wanted);
+  const asksEmpty =
+    choices.leaveEmpty || obstacle === 'migration-leaves-empty' || has('value-missing');
+  const asksApprovals =
+    choices.skipApprovals || obstacle === 'migration-skips-approval' || has('approval-skipped');
   const notes = (
     <>
       {dryRun?.error && (
@@ -312,7 +335,7 @@ export default function ControlDialog({
       )}
       {warning && <Notice tone="warning">{capitalize(withTitles(blocks, warning.message))}</Notice>}
       {edit.notes}
-      <Consequences list={result?.consequences} blocks={target} />
+      <Consequences list={result ? consequences : consequences.filter(isGap)} blocks={target} />
       {blocks !== undefined && changed && (
         <Suspense>
           <RecordChanges
@@ -324,6 +347,8 @@ export default function ControlDialog({
         </Suspense>
       )}
       {asksApproved && <ApprovedChoice value={choices} onChange={choose} />}
+      {asksEmpty && <EmptyChoice value={choices} onChange={choose} />}
+      {asksApprovals && <ApprovalChoice value={choices} onChange={choose} />}
       {asksInput && <InputChoice value={choices} onChange={choose} />}
       {('renewDeadlines' in choices ||
         result?.consequences?.some(({ renewable }) => renewable)) && (
@@ -432,13 +457,7 @@ export default function ControlDialog({
       )}
       {target !== undefined && isObject(record) && (
         <Suspense fallback={<Loading />}>
-          <NewFields
-            key={body.version}
-            document={target}
-            record={record}
-            value={newFields}
-            onChange={setNewFields}
-          />
+          <NewFields key={body.version} document={target} record={record} onChange={setNewFields} />
         </Suspense>
       )}
       {hasRecord && (

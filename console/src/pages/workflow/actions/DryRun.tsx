@@ -11,6 +11,11 @@ import { collectedFacts } from '../history/loops';
 
 const RecordDifferences = lazy(() => import('../../../process/RecordDifferences'));
 
+function cancelsAfter({ draining }: Schemas['ControlResult'], isFunction?: boolean): string {
+  if (isFunction) return 'once the function has cleaned up and its steps are compensated';
+  return draining ? 'once its running steps have finished' : 'once its steps are compensated';
+}
+
 /** Shows what an operation would do. */
 export function DryRun({
   workflow,
@@ -54,8 +59,15 @@ export function DryRun({
   const status = (
     <span className="row">
       <StatusBadge status={workflow.status} />
-      {result.status === workflow.status ? (
-        <span className="muted">unchanged</span>
+      {result.cancelling ? (
+        <>
+          → <StatusBadge status="cancelled" />
+          <span className="muted">{cancelsAfter(result, isFunction)}</span>
+        </>
+      ) : result.status === workflow.status ? (
+        <span className="muted">
+          {result.kept ? 'goes forward, but not as a new run' : 'unchanged'}
+        </span>
       ) : (
         <>
           → <StatusBadge status={result.status} />
@@ -71,6 +83,11 @@ export function DryRun({
         [
           'Compensations',
           pendingCompensations > 0 && `${plural(pendingCompensations, 'step')} to compensate`,
+        ],
+        [
+          'Pauses first',
+          result.undecidedCompensations &&
+            `For you to settle ${plural(result.undecidedCompensations, 'step')} that may have happened`,
         ],
         ['Stays in effect', lasting.join(', ')],
         [

@@ -4,23 +4,22 @@ import { ActionDialog } from '../../../forms/ActionDialog';
 import { JsonField } from '../../../forms/JsonField';
 import { tryParseJson } from '../../../lib/json';
 import { useDenial } from '../../../shell/session';
-import { Button, Field, Select, toast } from '../../../ui';
+import { Button, Checkbox, Field, Select, toast } from '../../../ui';
 import { ReasonField } from '../../common';
 import { andReload } from '../live';
 import { control, type ControlBody } from './operations';
 
 type Effect = Schemas['SettleRequest']['effect'];
 
-const STILL_WAITS =
-  'The step was settled, but the workflow is still paused. If it waits at this step, it needs the output.';
-
 export interface SettleProps {
   workflow: Schemas['Workflow'];
   stepKey?: string;
   /** A request from `why`, which selects the step and proposes its effect. */
   preset?: ControlBody;
-  /** The run or the step's compensation can use its result. */
+  /** The run or the step's compensation continues only with its result. */
   takesOutput?: boolean;
+  /** The step is known to have happened, so only its output is missing. */
+  isDone?: boolean;
   /** The key is that of a compensation that has failed. */
   isCompensation?: boolean;
 }
@@ -30,13 +29,16 @@ export function SettleDialog({
   stepKey,
   preset,
   takesOutput,
+  isDone,
   isCompensation,
   onClose,
 }: SettleProps & { onClose: () => void }) {
   const [effect, setEffect] = useState<Effect | ''>(preset?.effect ?? '');
   const [text, setText] = useState('');
   const [reason, setReason] = useState('');
-  const hasOutput = takesOutput && effect === 'done';
+  const [staysPaused, setStaysPaused] = useState(false);
+  const needsOutput = takesOutput && effect === 'done';
+  const hasOutput = needsOutput && !staysPaused;
   const { value: output, error } = tryParseJson(hasOutput ? text : '');
   const body = {
     ...(preset ?? { key: stepKey }),
@@ -51,6 +53,8 @@ export function SettleDialog({
   let missing: string | undefined;
   if (!effect) missing = 'State whether the step happened.';
   else if (error) missing = 'Correct the JSON first.';
+  else if (hasOutput && output === undefined)
+    missing = 'Enter the output, which the workflow needs.';
 
   return (
     <ActionDialog
@@ -60,9 +64,8 @@ export function SettleDialog({
       values={[body]}
       send={(requestId) => andReload(workflow.run, control(workflow, 'settle', body, requestId))}
       onClose={onClose}
-      onDone={({ status }) => {
-        if (hasOutput && output === undefined && status === 'paused') toast(STILL_WAITS, 'warning');
-        else toast('The step was settled.');
+      onDone={() => {
+        toast('The step was settled.');
         onClose();
       }}
     >
@@ -88,10 +91,17 @@ export function SettleDialog({
       </Field>
       {hasOutput && (
         <JsonField
-          label="Output (optional)"
-          hint="The compensation receives this result. A workflow that waits at the step continues only with one."
+          label="Output"
+          hint="What the step would have returned, for the next task and the compensation. Enter null if neither reads it."
           text={text}
           onChange={setText}
+        />
+      )}
+      {needsOutput && !isDone && (
+        <Checkbox
+          label="Do not continue the workflow yet, or cancel it afterwards"
+          checked={staysPaused}
+          onChange={(event) => setStaysPaused(event.target.checked)}
         />
       )}
       <ReasonField value={reason} onChange={setReason} />

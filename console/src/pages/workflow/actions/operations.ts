@@ -90,7 +90,7 @@ const operations = {
     icon: 'undo',
     effect:
       'Stops the workflow and compensates its completed steps in reverse order. Child workflows are cancelled afterwards.',
-    done: 'The workflow was cancelled.',
+    done: 'The cancel was accepted.',
     stops: true,
     danger: true,
     applies: isRepairable,
@@ -164,5 +164,16 @@ export function control(
 }
 
 /** The function itself has failed. It would only fail again after a skip. */
-export const isFailedFunction = ({ choices = [] }: Schemas['Wait']) =>
+export const isFailedFunction = ({ failedFunction, choices = [] }: Schemas['Wait']) =>
+  failedFunction !== undefined ||
   choices.some(({ when }) => when === 'corrected-code' || when === 'earlier-runtime');
+
+/** A failed function, or a run that has no task yet, takes only the repairs that the node offers. */
+export function isRuledOut(operation: Operation, waits: Schemas['Wait'][]): boolean {
+  const isOffered = waits.some(({ choices }) => choices?.some((at) => at.operation === operation));
+  return (
+    ['retry', 'skip', 'set', 'move'].includes(operation) &&
+    waits.some((wait) => isFailedFunction(wait) || wait.reason === 'delayed') &&
+    !isOffered
+  );
+}
