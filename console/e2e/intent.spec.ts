@@ -136,7 +136,7 @@ test('a double click on any other button acts once', async ({ page, cluster }) =
   const task = '{ call: pawl.human, with: { title: Sign, groups: [staff] } }';
   const source = definition('signing').replace(/\{ call: .*/, task);
   await cluster.api('POST', `${API}/definitions`, source);
-  for (const workflowId of ['a', 'b'])
+  for (const workflowId of ['a', 'b', 'c', 'd'])
     await cluster.api('POST', `${API}/workflows`, { definition: 'signing', workflowId });
 
   await page.goto('/inbox');
@@ -144,7 +144,7 @@ test('a double click on any other button acts once', async ({ page, cluster }) =
   await pressOnce(button(page, 'Claim'), { source: 'inbox/TaskPage.tsx' });
   await pressOnce(button(page, 'Complete'), { source: 'inbox/DecisionForm.tsx' });
 
-  const batch = { operation: 'pause', ids: ['a', 'b', 'c'], rate: '1/h' };
+  const batch = { operation: 'pause', query: '', rate: '1/h' };
   const { batchId } = await cluster.api<Schemas['Batch']>('POST', `${API}/batches`, batch);
   await page.goto(`/n/intent/batches?id=${batchId}`);
   await button(page, 'Stop the batch').click();

@@ -99,7 +99,7 @@ test('bulk dialogs count the errors, and act on the chosen one', async ({
   const dialog = page.getByRole('dialog');
   await page.goto('/n/marks/incidents');
   await button(page, 'Resolve all at pay › pay').click();
-  await expect(dialog.getByRole('group')).toContainText(/3 different errors.*400 · bank.* 2/);
+  await expect(dialog.getByRole('group')).toContainText(/3 different errors.*400 · .*bank.* 2/);
   await button(dialog, 'Retry (4)').click();
   await expect(dialog).toContainText('Retried 0; 4 rejected');
   await page.keyboard.press('Escape');

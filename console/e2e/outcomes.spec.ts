@@ -300,11 +300,11 @@ test('a doubtful value has one recommended action, and a delayed start its time'
   page,
   cluster,
 }) => {
-  await deploy(cluster, 'doubt', '', "pay: {call: pay, with: {to: 'user ${ .nmae }'}}");
-  const start = { definition: 'doubt', input: { name: 'Ada' } };
+  await deploy(cluster, 'doubt', '', "pay: {if: '${ .amuont > 5 }', call: pay}");
+  const start = { definition: 'doubt', input: { amount: 9 } };
   await cluster.api('POST', `${API}/workflows`, { ...start, workflowId: 'doubt' });
   await page.goto(workflowUrl('outcomes', 'doubt'));
-  await expect(why(page)).toContainText('nmae');
+  await expect(why(page)).toContainText('amuont');
   await expect(why(page).locator('.notice > .row button')).toHaveText([
     'Edit data',
     'Other repairs',

@@ -35,7 +35,7 @@ OMITTED = {
     'events.detail', 'events.value', 'expected.value', 'steps.input', 'value.data',
     'value.instance', 'value.message', 'value.title', 'value.variables', 'waits.log',
     'waits.progress', 'waits.task', 'workflows.attributes', 'workflows.requestOutcome',
-    'workflows.requestTitle', 'workflows.requestedBy', '.files'}
+    'workflows.requestTitle', 'workflows.requestedBy', '.files', 'errors.messages'}
 
 
 def calls_of(marked: Marked) -> Iterator[Call]:

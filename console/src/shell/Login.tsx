@@ -1,5 +1,5 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
-import { useEffect, useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import { api } from '../api/client';
 import { queryClient } from '../api/queries';
 import { Button, ErrorState, Field, Input, Notice, useTitle } from '../ui';
@@ -25,10 +25,15 @@ function ssoUrl(issuer: string): string {
 export function Login() {
   useTitle('Log in');
   const [token, setToken] = useState('');
+  // `isPending` appears only with the next render, and a double click would open two sessions.
+  const isSending = useRef(false);
   const login = useMutation({
     mutationFn: () => api.post('/v1/login', { body: { token: token.trim() } }),
     // Nothing that an earlier credential read may stay.
     onSuccess: () => queryClient.resetQueries(),
+    onSettled() {
+      isSending.current = false;
+    },
   });
   const [isUnrecorded] = useState(() => sessionStorage.getItem(UNRECORDED_LOGOUT) !== null);
   useEffect(() => sessionStorage.removeItem(UNRECORDED_LOGOUT), []);
@@ -41,6 +46,8 @@ export function Login() {
         className="card stack"
         onSubmit={(event) => {
           event.preventDefault();
+          if (isSending.current) return;
+          isSending.current = true;
           login.mutate();
         }}
       >

@@ -1,5 +1,5 @@
 import { useMutation } from '@tanstack/react-query';
-import { Fragment, Suspense, useEffect, useState, useSyncExternalStore } from 'react';
+import { Fragment, Suspense, useEffect, useRef, useState, useSyncExternalStore } from 'react';
 import { Link, Navigate, Outlet, useLocation, useParams } from 'react-router';
 import { isOutage, queryClient } from '../api/queries';
 import { discardDrafts } from '../forms/drafts';
@@ -109,14 +109,23 @@ export function Outage() {
 export function Account() {
   const { name, permissions } = useSession();
   const isDark = useStore(theme) === 'dark';
+  const isLeaving = useRef(false);
   const logout = useMutation({
     mutationFn: logOut,
     onSuccess() {
       discardDrafts();
       location.assign('/v1/sso/logout');
     },
-    onError: (error) => toast(`You are still logged in. ${error.message}`, 'danger'),
+    onError(error) {
+      isLeaving.current = false;
+      toast(`You are still logged in. ${error.message}`, 'danger');
+    },
   });
+  const leave = () => {
+    if (isLeaving.current) return;
+    isLeaving.current = true;
+    logout.mutate();
+  };
   return (
     <>
       <span className="muted truncate account" title={`Permissions: ${permissions.join(', ')}`}>
@@ -128,7 +137,7 @@ export function Account() {
         aria-label={`Use the ${isDark ? 'light' : 'dark'} theme`}
         onClick={toggleTheme}
       />
-      <Button variant="ghost" icon="logout" aria-label="Log out" onClick={() => logout.mutate()} />
+      <Button variant="ghost" icon="logout" aria-label="Log out" onClick={leave} />
     </>
   );
 }

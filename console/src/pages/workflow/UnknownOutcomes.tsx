@@ -90,7 +90,9 @@ function Unsettled(props: GroupProps) {
       : { header: 'Compensation', cell: compensationOf },
     {
       header: 'Action',
-      cell: ({ key }) => <SettleButton workflow={workflow} stepKey={key} takesOutput />,
+      cell: ({ key }) => (
+        <SettleButton workflow={workflow} stepKey={key} takesOutput isOutputOptional />
+      ),
     },
   ];
   if (steps.some(({ lateReport }) => lateReport)) {

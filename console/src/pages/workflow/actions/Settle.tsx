@@ -16,8 +16,10 @@ export interface SettleProps {
   stepKey?: string;
   /** A request from `why`, which selects the step and proposes its effect. */
   preset?: ControlBody;
-  /** The run or the step's compensation continues only with its result. */
+  /** The run or the step's compensation can use its result. */
   takesOutput?: boolean;
+  /** No task waits for that result. */
+  isOutputOptional?: boolean;
   /** The step is known to have happened, so only its output is missing. */
   isDone?: boolean;
   /** The key is that of a compensation that has failed. */
@@ -29,6 +31,7 @@ export function SettleDialog({
   stepKey,
   preset,
   takesOutput,
+  isOutputOptional,
   isDone,
   isCompensation,
   onClose,
@@ -37,8 +40,8 @@ export function SettleDialog({
   const [text, setText] = useState('');
   const [reason, setReason] = useState('');
   const [staysPaused, setStaysPaused] = useState(false);
-  const needsOutput = takesOutput && effect === 'done';
-  const hasOutput = needsOutput && !staysPaused;
+  const needsOutput = takesOutput && effect === 'done' && !isOutputOptional;
+  const hasOutput = takesOutput && effect === 'done' && !staysPaused;
   const { value: output, error } = tryParseJson(hasOutput ? text : '');
   const body = {
     ...(preset ?? { key: stepKey }),
@@ -53,7 +56,7 @@ export function SettleDialog({
   let missing: string | undefined;
   if (!effect) missing = 'State whether the step happened.';
   else if (error) missing = 'Correct the JSON first.';
-  else if (hasOutput && output === undefined)
+  else if (needsOutput && hasOutput && output === undefined)
     missing = 'Enter the output, which the workflow needs.';
 
   return (
@@ -91,7 +94,7 @@ export function SettleDialog({
       </Field>
       {hasOutput && (
         <JsonField
-          label="Output"
+          label={needsOutput ? 'Output' : 'Output (optional)'}
           hint="What the step would have returned, for the next task and the compensation. Enter null if neither reads it."
           text={text}
           onChange={setText}
