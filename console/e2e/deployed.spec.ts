@@ -320,7 +320,7 @@ test('Edit data sends the failed block again, once its outcome is known', async 
   await expect(beside(page)).toContainText('The data was saved');
   await look(page, 'edit-interrupted');
   await page.unroute('**/retry');
-  await submit(page, /^Save/);
+  await submit(page, /^Save/, { changes: 2 }); // the record, and the retry
 
   expect(await run.serve('api.company')).toMatchObject({ body: { total: 450 } });
   await expectStatus(page, 'Paid');
@@ -602,7 +602,7 @@ test('the banner completes a result that lacks a field, without a second call', 
   await expect(page.getByRole('dialog')).toContainText('"PO-7"');
   await page.getByLabel('PO number').fill('PO-7');
   await look(page, 'result');
-  await submit(page, 'Save and continue', { source: 'repairs/ResultDialog.tsx' });
+  await submit(page, 'Save and continue', { source: 'repairs/ResultDialog.tsx', changes: 2 });
 
   expect(await run.serve('api.company')).toMatchObject({ path: '/file', body: output });
   await expectStatus(page, 'Ordered');

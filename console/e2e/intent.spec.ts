@@ -144,7 +144,7 @@ test('a double click on any other button acts once', async ({ page, cluster }) =
   await pressOnce(button(page, 'Claim'), { source: 'inbox/TaskPage.tsx' });
   await pressOnce(button(page, 'Complete'), { source: 'inbox/DecisionForm.tsx' });
 
-  const batch = { operation: 'pause', query: '', rate: '1/h' };
+  const batch = { operation: 'pause', query: 'definition = signing', rate: '1/h' };
   const { batchId } = await cluster.api<Schemas['Batch']>('POST', `${API}/batches`, batch);
   await page.goto(`/n/intent/batches?id=${batchId}`);
   await button(page, 'Stop the batch').click();
@@ -155,7 +155,7 @@ test('a double click on any other button acts once', async ({ page, cluster }) =
   await button(page, 'Revoke gone').click();
   await submit(page, 'Revoke', { source: 'pages/cluster/CredentialsPage.tsx' });
 
-  const searched = { changes: 0, until: () => expect(page).toHaveURL(/q=signing/) };
+  const searched = { changes: 0, until: () => expect(page).toHaveURL(/q=.*signing/) };
   await page.getByRole('link', { name: 'Audit log' }).click();
   await field(page, 'Filter').fill('signing');
   await pressOnce(button(page, 'Search'), { source: 'pages/cluster/AuditPage.tsx', ...searched });

@@ -36,8 +36,8 @@ export async function openAction(page: Page, name: string): Promise<Locator> {
 
 /** The dialog or form that a double click covers, for the census in test/forms.test.ts. */
 export interface Covered {
-  /** Its file in src/. */
-  source: string;
+  /** Its file in src/, unless another test names it. */
+  source?: string;
   /** How many changes it sends to the cluster. Default: one. */
   changes?: number;
   /** Waits for its result, if its button stays. */
