@@ -43,6 +43,16 @@ func TestAnUndeliverableInputFailsAJobThatNeverReadsItsFuture(t *testing.T) {
 	run.fails("WORKFLOW_FAILED", "not valid UTF-8")
 }
 
+func TestACutAttributeFailsAJob(t *testing.T) {
+	job := subject
+	job.MayFail = true
+	run := beginAs(t, job, func(ctx *workflow.Context) (any, error) {
+		ctx.SetAttributes(map[string]any{"title": "cut \xf0"})
+		return nil, nil
+	})
+	run.fails("WORKFLOW_FAILED", "not valid UTF-8")
+}
+
 func TestAMistypedInputFailsAJob(t *testing.T) {
 	job := workflow.Function[int, int]{Name: "job", Version: "1.0.0", MayFail: true}
 	worker := pawl.NewWorker(pawl.WorkerOptions{})

@@ -114,7 +114,8 @@ func (ctx *Context) Expose(read func() any) {
 // SetAttributes changes the attributes by which searches find the run. A value is a string, a number
 // or a boolean, or nil to remove the attribute.
 func (ctx *Context) SetAttributes(values map[string]any) {
-	if e := ctx.execution; e.Enter() == nil && len(values) > 0 {
+	e := ctx.execution
+	if e.Enter() == nil && len(values) > 0 && e.CheckJobValue("an attribute", values) == nil {
 		e.Issue(&function.Event{Command: "attributes", Values: e.Encode("an attribute", values)})
 	}
 }
@@ -124,6 +125,9 @@ func (ctx *Context) SetAttributes(values map[string]any) {
 // input must fit the function's own input type.
 func (ctx *Context) ContinueWith(input any) error {
 	if err := ctx.execution.Enter(); err != nil {
+		return err
+	}
+	if err := ctx.execution.CheckJobValue("the next input", input); err != nil {
 		return err
 	}
 

@@ -102,7 +102,7 @@ func (f Function[Input, Output]) Handle(
 
 	function.Register(worker, &function.Definition{
 		Name: f.Name, Version: f.Version, Also: f.Also, Source: function.Caller(),
-		Document: f.document, Body: body, FailOn: f.FailOn, MayFail: f.MayFail,
+		Document: f.document, Body: body, FailOn: f.FailOn,
 	})
 }
 

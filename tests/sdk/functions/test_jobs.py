@@ -17,8 +17,8 @@ def workers(request):
 
 @pytest.fixture
 def play(request, workers):
-    def play(*program, client=(), may_fail=True, **options):
-        return Run(request.config.option.build, [workers[may_fail]],
+    def play(*program, client=(), may_fail=True, differs=False, **options):
+        return Run(request.config.option.build, [workers[may_fail != differs]],
                    Scenario(list(program), None, client), Fault.EVICTION,
                    may_fail=may_fail, **options)
     return play
@@ -137,6 +137,13 @@ def test_an_undeliverable_input_fails_a_job_and_stops_another_function(play, siz
 @pytest.mark.parametrize('size', [1_048_500, 1_100_000])  # The first overflows only its turn.
 def test_a_job_sends_a_large_input(play, size):
     assert play(op('inflate', name='step', bytes=size)).outcome.status == 'completed'
+
+
+@pytest.mark.parametrize('name', ['step', 'continue'])
+def test_the_version_of_the_run_decides_about_a_cut_input(play, name):
+    job = play(op('inflate', name=name), differs=True)
+    assert (job.outcome.status, job.error['title']) == (FAILED, 'Undeliverable input')
+    assert play(op('inflate', name=name), may_fail=False, differs=True).outcome.status == 'paused'
 
 
 def test_a_cut_character_in_the_state_stops_nothing(play):

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	losersMax    = 1024 // A run holds no more compensations.
+	losersMax    = 1024 // The cluster accepts no more.
 	listedMax    = 10
 	textBytesMax = 2048
 )

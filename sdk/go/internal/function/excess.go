@@ -62,11 +62,30 @@ func (e *Execution) withhold(f *Future, obstacle string) {
 		e.Abort("%s", detail)
 	}
 
-	e.resolve(f, &pawl.StepError{
-		Type: "validation", Status: 400, Title: "Undeliverable input",
-		Detail: f.source + ": " + detail,
-	})
+	e.resolve(f, undeliverableInput(f.source, detail))
 	e.withheld = append(e.withheld, f)
+}
+
+func undeliverableInput(source, detail string) error {
+	return &pawl.StepError{
+		Type: "validation", Status: 400, Title: "Undeliverable input", Detail: source + ": " + detail,
+	}
+}
+
+// CheckJobValue returns an error if the run is a job and cannot deliver the value. The job then
+// fails when it ends, even if its function has dropped that error.
+func (e *Execution) CheckJobValue(subject string, value any) error {
+	if !e.isJob {
+		return nil
+	}
+	obstacle := inputObstacle(Encode(value))
+	if obstacle == "" {
+		return nil
+	}
+
+	err := undeliverableInput(e.source, subject+" has "+obstacle)
+	e.withheld = append(e.withheld, &Future{Err: err})
+	return err
 }
 
 // unreadWithheld returns such an error if the function has not read it. The cluster knows nothing

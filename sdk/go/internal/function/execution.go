@@ -23,6 +23,8 @@ const (
 type Execution struct {
 	// HasAcceptedInput means that the recorded run got past its input.
 	HasAcceptedInput bool
+	// isJob means that the run's version may fail, whatever this worker declares.
+	isJob bool
 
 	Version, WorkflowID, Run, StartedBy string
 	Baggage, ParentID                   string
@@ -150,7 +152,7 @@ func (e *Execution) run(start *Event) {
 
 	e.WorkflowID, e.Run, e.StartedBy = start.WorkflowID, start.Run, start.StartedBy
 	e.Baggage, e.ParentID = start.Baggage, start.ParentWorkflowID
-	e.current, e.NowMs = start, start.At
+	e.current, e.NowMs, e.isJob = start, start.At, start.MayFail
 
 	defer func() {
 		if value := recover(); value != nil {

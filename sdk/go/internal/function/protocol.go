@@ -54,7 +54,7 @@ type Event struct {
 
 	Value     json.RawMessage    `json:"value,omitempty"`
 	Error     *api.WorkflowError `json:"error,omitempty"`
-	MayFail   bool               `json:"mayFail,omitempty"` // the option applies to Error
+	MayFail   bool               `json:"mayFail,omitempty"` // of the run, or of its Error
 	At        int64              `json:"at,omitempty"`
 	Run       string             `json:"run,omitempty"`
 	StartedBy string             `json:"startedBy,omitempty"`

@@ -22,7 +22,6 @@ type Definition struct {
 	Document      func(namespace, version string) ([]byte, error)
 	Body          func(e *Execution, input json.RawMessage) (output any, err error)
 	FailOn        func(error) bool
-	MayFail       bool
 }
 
 // Registry has the functions of a worker. It implements [bridge.Functions].

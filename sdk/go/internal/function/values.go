@@ -63,7 +63,7 @@ func (e *Execution) checkWhole(subject string, value any) {
 // be delivered sets Undeliverable instead, for Start.
 func (e *Execution) WithArguments(command *Event, subject string, value any) *Event {
 	text, err := Encode(value)
-	if e.definition.MayFail {
+	if e.isJob {
 		if command.Undeliverable = inputObstacle(text, err); command.Undeliverable != "" {
 			return command
 		}

@@ -238,6 +238,9 @@ export class Conclusion {
           : { value: checked('the next input', ending.value()) };
       return { command: ending.kind, ...members, source: ending.source, losers, unread };
     } catch (error) {
+      if (error instanceof CutTextError && this.#execution.isJob) {
+        return { command: 'fail', error: problemOf(undeliverableInput(error.message)) };
+      }
       throw this.#execution.describe(error);
     }
   }
@@ -248,7 +251,7 @@ export class Conclusion {
       (type) => error instanceof type,
     );
     if (error instanceof StepError) return problemOf(error);
-    if (error instanceof CutTextError && this.#execution.workflow['~function'].mayFail) {
+    if (error instanceof CutTextError && this.#execution.isJob) {
       return problemOf(undeliverableInput(error.message));
     }
     if (isCancellation(error) && this.isCancelled) return {};

@@ -89,6 +89,8 @@ export class Execution {
   readonly operations = new Map<number, Operation>();
   now = 0;
   startedBy = '';
+  /** The run's version may fail, whatever this worker declares. */
+  isJob = false;
   baggage: string | undefined;
   parentId: string | undefined;
   isReplaying = false;
@@ -188,7 +190,7 @@ export class Execution {
   /** Issues a command that has a result. */
   operate(scope: Scope, command: Command, options: OperationOptions = {}): Promise<unknown> {
     const { timer, inline, isReversible, waitForStopMs } = options;
-    if (this.workflow['~function'].mayFail) checkJobInput(command);
+    if (this.isJob) checkJobInput(command);
     return this.#wait(scope, timer, undefined, (wait) => {
       const id = this.#open(command, wait, options);
       if (this.conclusion.isCancelled) this.#checkShielded(scope, command);
@@ -483,6 +485,7 @@ export class Execution {
     switch (input.input) {
       case 'start':
         this.startedBy = input.startedBy ?? '';
+        this.isJob = input.mayFail ?? false;
         this.baggage = input.baggage;
         this.parentId = input.parentWorkflowId;
         return void this.#start(input.value ?? null, input.workflowId, input.run);

@@ -14,6 +14,7 @@ export type Input =
       run: string;
       workflowId: string;
       startedBy?: string;
+      mayFail?: boolean;
       baggage?: string;
       parentWorkflowId?: string;
     }

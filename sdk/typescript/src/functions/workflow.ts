@@ -58,7 +58,6 @@ interface Internals {
   readonly body: (ctx: Context, input: never) => PromiseLike<unknown>;
   readonly versions: readonly string[];
   readonly failOn: readonly ErrorClass[];
-  readonly mayFail: boolean;
   readonly calls: readonly AnyStep[];
   readonly source: string;
   /** The source line of each step name. */
@@ -211,7 +210,6 @@ export function workflow<Input, Output>(
     body,
     versions: [version, ...also],
     failOn,
-    mayFail: options.mayFail ?? false,
     calls,
     source: callerOf(workflow),
     sources: new Map(),

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from pawl._function.tasks import Branch
 
-_LOSERS_MAX = 1024  # A run holds no more compensations.
+_LOSERS_MAX = 1024  # The cluster accepts no more.
 
 
 @dataclass(eq=False, slots=True)

@@ -104,6 +104,7 @@ class Program:
         self._warnings = warnings
         self._context = Context(version, "", "")
         self._started_by = ""
+        self._is_job = False
         self._place = ""  # identifies the current input, for its generated defaults
 
         self._root: Task | None = None
@@ -195,6 +196,7 @@ class Program:
         self._context._pawl_parent_id = input.get("parentWorkflowId")
         self.checks.workflow_id = self.loop.unrecorded.workflow_id = input["workflowId"]
         self._started_by = input.get("startedBy", "")
+        self._is_job = input.get("mayFail", False)
         self.loop.seed(int.from_bytes(hashlib.sha256(input["run"].encode()).digest()[:4]))
         target = self._function._input_type
         try:
@@ -391,9 +393,7 @@ class Program:
             self.operations.send({"command": "return", "value": None})
         elif isinstance(error, _Continuation):
             input = error.input() if callable(error.input) else error.input
-            value = self._sent(input, function._input_type, f"the next input of {function.name}")
-            command = {"command": "continue", "value": value, "source": error.source}
-            self.operations.send(command | self._unread_members(), input)
+            self.operations.send(self._continuation_command(input, error.source), input)
         elif error:
             error = leaves(error)[0]
             if self._is_cut_in_job(error):
@@ -403,6 +403,16 @@ class Program:
             output = self._root.result()
             command = {"command": "return", **self._output_members(output)}
             self.operations.send(command | self._losers.members() | self._unread_members(), output)
+
+    def _continuation_command(self, input: Any, source: str) -> Json:
+        subject = f"the next input of {self._function.name}"
+        try:
+            value = self._sent(input, self._function._input_type, subject)
+        except CutText as error:
+            if not self._is_job:
+                raise
+            return {"command": "fail", "error": problem_of(undeliverable_input(str(error)))}
+        return {"command": "continue", "value": value, "source": source} | self._unread_members()
 
     def _output_members(self, output: Any) -> Json:
         subject = f"the output of {self._function.name}"
@@ -416,7 +426,7 @@ class Program:
                    for error in leaves(group))
 
     def _is_cut_in_job(self, error: BaseException) -> bool:
-        return self._function._may_fail and isinstance(error, CutText)
+        return self._is_job and isinstance(error, CutText)
 
     def _check_failure(self, group: BaseException) -> None:
         """Raise an error unless the function means to fail its run."""
@@ -526,7 +536,7 @@ class Program:
         except (ValueError, TypeError) as error:
             self.loop.defects.append(f"{operation.source}: {error}")
             raise
-        if self._function._may_fail:
+        if self._is_job:
             check_job_input(command)
         return command
 

@@ -128,9 +128,7 @@ public final class WorkflowContext {
       Operation.Policy policy,
       Operation.Decoder decoder) {
     String name = command.path("name").asString();
-    command.set(
-        "arguments",
-        function.isJob() ? program.encodeJobInput(name, input) : program.encode(input));
+    command.set("arguments", program.encodeInput(name, input));
     return future(program.operations().start(command, input, policy, decoder));
   }
 
@@ -345,6 +343,7 @@ public final class WorkflowContext {
   public void setAttributes(Map<String, ?> attributes) {
     program.enter();
     // An application's codec may omit the nulls.
+    program.checkJobInput("setAttributes", Json.write(attributes));
     program
         .operations()
         .send(Values.command("attributes").set("values", Values.tree(attributes)), attributes);

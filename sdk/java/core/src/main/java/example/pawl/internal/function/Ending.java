@@ -28,7 +28,7 @@ final class Ending {
     if (continuation != null) {
       throw swallowedContinuation();
     }
-    JsonNode json = program.encode(input);
+    JsonNode json = program.encodeInput("continueWith", input);
     try {
       Values.decode(program.codec(), json, program.code().inputType());
     } catch (IOException e) {

@@ -330,10 +330,17 @@ public final class Program {
   }
 
   /** The same, but throws the error that fails a job if the cluster cannot store the value. */
-  public JsonNode encodeJobInput(String operation, @Nullable Object value) {
+  public JsonNode encodeInput(String operation, @Nullable Object value) {
     byte[] json = write(value);
-    Excess.checkJobInput(operation, json);
+    checkJobInput(operation, json);
     return Values.unparsed(json);
+  }
+
+  /** The run's version decides whether it is a job, whatever this worker declares. */
+  public void checkJobInput(String operation, byte[] json) {
+    if (start.path("mayFail").asBoolean()) {
+      Excess.checkJobInput(operation, json);
+    }
   }
 
   byte[] write(@Nullable Object value) {
