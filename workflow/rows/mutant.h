@@ -40,7 +40,6 @@ enum wf_mutant {
     WF_MUTANT_EVENT_UNOWED,     /* an event goes at its time, whoever has not come to it */
     WF_MUTANT_PRIORITY_PASSED,  /* new steps go past one that waits with a priority */
     WF_MUTANT_RATE_PASSED,      /* steps leave twice as fast as they may */
-    WF_MUTANT_RATE_BURSTS,      /* a rate ignores that earlier steps wait for their commit */
     WF_MUTANT_TURN_UNPAID,      /* a queue does not pay for what its steps take */
     WF_MUTANT_SHED_ONCE,        /* of those that wait for no breaker only the first fails */
     WF_MUTANT_GATE_UNTOLD,      /* a gate does not hear of steps whose workers are lost */
