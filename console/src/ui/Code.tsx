@@ -2,6 +2,7 @@ import { useLayoutEffect, useMemo, useRef, useState, type ReactNode } from 'reac
 import { formatBytes } from '../lib/format';
 import { stringifyJson } from '../lib/json';
 import { Button } from './Button';
+import { LargeMembers } from './LargeMembers';
 import { toast } from './Toast';
 
 async function copy(text: string): Promise<void> {
@@ -86,14 +87,17 @@ export function JsonView({ label, value }: { label: string; value: unknown }) {
   );
   const rest = text.slice(HIGHLIGHTED_CHARACTERS);
   return (
-    <CodeBlock label={label} text={text}>
-      {tokens}
-      {rest && showAll && rest}
-      {rest && !showAll && (
-        <Button small onClick={() => setShowAll(true)}>
-          Show {formatBytes(rest.length)} more
-        </Button>
-      )}
-    </CodeBlock>
+    <>
+      <CodeBlock label={label} text={text}>
+        {tokens}
+        {rest && showAll && rest}
+        {rest && !showAll && (
+          <Button small onClick={() => setShowAll(true)}>
+            Show {formatBytes(rest.length)} more
+          </Button>
+        )}
+      </CodeBlock>
+      <LargeMembers label={label} value={value} />
+    </>
   );
 }

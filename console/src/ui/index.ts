@@ -1,6 +1,7 @@
 export { Badge, type Tone } from './Badge';
 export { Button } from './Button';
 export { CodeBlock, CopyButton, JsonView } from './Code';
+export { LargeMembers, MemberUrlContext } from './LargeMembers';
 export { Dialog } from './Dialog';
 export { Checkbox, Field, Input, Select, TextArea } from './Field';
 export { Icon, type IconName } from './Icon';

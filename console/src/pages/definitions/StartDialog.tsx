@@ -2,13 +2,15 @@ import { useState } from 'react';
 import { useNavigate } from 'react-router';
 import { api } from '../../api/client';
 import { useDefinition } from '../../api/definitions';
+import { withMembers, type RunPath } from '../../api/large';
 import { ActionDialog } from '../../forms/ActionDialog';
 import { PayloadEditor } from '../../forms/PayloadEditor';
 import { defaultsOf, fieldsOf } from '../../forms/schema';
 import { stringifyJson, tryParseJson, valueAt } from '../../lib/json';
+import { summariesIn } from '../../lib/large';
 import { workflowLink } from '../../shell/links';
 import { useDenial } from '../../shell/session';
-import { CodeBlock, Field, Input, Loading, Select } from '../../ui';
+import { CodeBlock, Field, Input, LargeMembers, Loading, Select } from '../../ui';
 import { curlCommand } from './snippets';
 
 interface StartDialogProps {
@@ -17,11 +19,20 @@ interface StartDialogProps {
   version: string;
   /** The initial input; by default, the defaults of the input schema. */
   input?: unknown;
+  /** The run that has the large members of that input. */
+  inputOf?: RunPath;
   onClose: () => void;
 }
 
 /** Starts a workflow from a form that follows its input schema, and opens the workflow. */
-export function StartDialog({ namespace, name, version, input, onClose }: StartDialogProps) {
+export function StartDialog({
+  namespace,
+  name,
+  version,
+  input,
+  inputOf,
+  onClose,
+}: StartDialogProps) {
   const navigate = useNavigate();
   const definition = useDefinition(namespace, name, version);
   const fields = fieldsOf(valueAt(definition.data?.definition, 'input', 'schema', 'document'));
@@ -38,14 +49,20 @@ export function StartDialog({ namespace, name, version, input, onClose }: StartD
     onReuse: workflowId.trim() && ifTaken === 'reuse' ? ('allow' as const) : undefined,
     input: tryParseJson(text).value,
   };
+  // Neither a form nor a command can hold a large member.
+  const isLarge = summariesIn(body.input).length > 0;
   return (
     <ActionDialog
       title={`Start ${name} ${version}`}
       submitLabel="Start"
       disabledReason={denial ?? (definition.isPending ? 'The definition is loading.' : undefined)}
       values={body}
-      send={(requestId) =>
-        api.post('/v1/namespaces/{namespace}/workflows', { path: { namespace }, body, requestId })
+      send={async (requestId) =>
+        api.post('/v1/namespaces/{namespace}/workflows', {
+          path: { namespace },
+          body: inputOf ? await withMembers(inputOf, body) : body,
+          requestId,
+        })
       }
       onClose={onClose}
       onDone={(started) => {
@@ -72,9 +89,15 @@ export function StartDialog({ namespace, name, version, input, onClose }: StartD
       {definition.isPending ? (
         <Loading />
       ) : (
-        <PayloadEditor label="Input" fields={fields} text={text} onChange={setText} />
+        <PayloadEditor
+          label="Input"
+          fields={isLarge ? [] : fields}
+          text={text}
+          onChange={setText}
+        />
       )}
-      <details>
+      <LargeMembers label="Input" value={body.input} />
+      <details hidden={isLarge}>
         <summary>As a curl command</summary>
         <CodeBlock
           label="Command"

@@ -2,6 +2,7 @@ import { lazy, Suspense, useContext, useState, type ReactNode } from 'react';
 import { Link, Navigate, useLocation, useSearchParams } from 'react-router';
 import type { Schemas } from '../../api/client';
 import { useDefinition } from '../../api/definitions';
+import { memberUrl } from '../../api/large';
 import { useApi } from '../../api/queries';
 import { displayValue, valueAt } from '../../lib/json';
 import { BlocksContext, GeneratedTasksChoice, useBlocks } from '../../process/context';
@@ -16,6 +17,7 @@ import {
   ErrorState,
   Facts,
   Loaded,
+  MemberUrlContext,
   Menu,
   Page,
   Time,
@@ -244,6 +246,7 @@ function RunView({ state }: { state: RunState }) {
             name={workflow.definition}
             version={version}
             input={workflow.input}
+            inputOf={workflow}
             onClose={close}
           />
         )}
@@ -262,9 +265,14 @@ function Missing({ error }: { error: unknown }) {
 }
 
 function Run({ run }: { run: string }) {
-  const query = useRun({ namespace: useNamespace(), run });
+  const path = { namespace: useNamespace(), run };
+  const query = useRun(path);
   if (query.error && !query.data) return <Missing error={query.error} />;
-  return <Loaded query={query}>{(data) => <RunView state={data} />}</Loaded>;
+  return (
+    <MemberUrlContext value={(id) => memberUrl(path, id)}>
+      <Loaded query={query}>{(data) => <RunView state={data} />}</Loaded>
+    </MemberUrlContext>
+  );
 }
 
 /** Redirects to the newest run of a workflow ID, so that all actions apply to the run shown. */

@@ -1,5 +1,6 @@
 import type { Schemas } from '../../api/client';
 import { stringifyJson } from '../../lib/json';
+import { describeSummary, replaceSummaries } from '../../lib/large';
 
 export type Choice = Schemas['Repair'];
 
@@ -56,5 +57,6 @@ export function describeLateReport({
   omitted,
 }: Schemas['LateReport']): string {
   if (omitted) return `${outcome}, too large to show`;
-  return `${outcome} with ${stringifyJson(error ?? result ?? null)}`;
+  const shown = replaceSummaries(error ?? result ?? null, describeSummary);
+  return `${outcome} with ${stringifyJson(shown)}`;
 }

@@ -1,5 +1,6 @@
 import { useState } from 'react';
 import { api, type Schemas } from '../../../api/client';
+import { withMembers } from '../../../api/large';
 import { ActionDialog } from '../../../forms/ActionDialog';
 import { PayloadEditor } from '../../../forms/PayloadEditor';
 import { fieldsOf } from '../../../forms/schema';
@@ -51,11 +52,15 @@ export default function SignalDialog({ opened, live, document, wait, onClose }: 
   const isInputHidden = useDenial('read') !== undefined;
   const [sent, setSent] = useState<SentSignal>();
   if (sent) return <ReplyDialog sent={sent} onClose={onClose} />;
-  const send = (requestId: string, waiting?: { waitSeconds: number; signal: AbortSignal }) =>
+  const send = async (requestId: string, waiting?: { waitSeconds: number; signal: AbortSignal }) =>
     mode === 'start'
       ? api.post('/v1/namespaces/{namespace}/workflows/{workflowId}/signal-with-start', {
           path: { namespace: workflow.namespace, workflowId: workflow.workflowId },
-          body: { definition: workflow.definition, input: workflow.input, event: body },
+          body: {
+            definition: workflow.definition,
+            input: await withMembers(path, workflow.input),
+            event: body,
+          },
           requestId,
         })
       : api.post('/v1/namespaces/{namespace}/runs/{run}/signals', {

@@ -1,4 +1,5 @@
 import type { Schemas } from '../../../api/client';
+import { withMembers } from '../../../api/large';
 import { request } from '../../../api/request';
 import type { IconName } from '../../../ui';
 import { isOpen } from '../../common';
@@ -152,13 +153,14 @@ export type ControlBody = Partial<
 >;
 
 /** All operations have the same answer, but the typed client cannot express their union. */
-export function control(
+export async function control(
   { namespace, run }: Pick<Workflow, 'namespace' | 'run'>,
   operation: Operation | 'settle',
   body: ControlBody,
   requestId?: string,
 ): Promise<Schemas['ControlResult']> {
-  const options = { path: { namespace, run, operation }, body, requestId };
+  const whole = await withMembers({ namespace, run }, body);
+  const options = { path: { namespace, run, operation }, body: whole, requestId };
   const answer = request('POST', '/v1/namespaces/{namespace}/runs/{run}/{operation}', options);
   return answer as Promise<Schemas['ControlResult']>;
 }
