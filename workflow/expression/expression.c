@@ -147,6 +147,7 @@ enum pawl_error expression_evaluate_each(const struct expression *expression,
     struct work work = {.arena = context->arena,
                         .fuel = *context->fuel,
                         .now_us = context->now_us,
+                        .output_bytes_max = context->output_bytes_max,
                         .checked = context->doubts != NULL};
     struct machine machine = {.work = &work, .context = context, .each = each, .user = user};
     return run(&machine, expression, datum_of_value(context->input), error_out, diag);

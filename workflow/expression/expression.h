@@ -85,6 +85,7 @@ struct expression_context {
     uint64_t *fuel;                /* what may be spent; counted down */
     struct arena *arena;     /* results and work; results are views into it or into the inputs */
     size_t arena_bytes_max;  /* by which it may grow; 0: EXPRESSION_ARENA_MAX */
+    size_t output_bytes_max; /* of an output or a string; 0: EXPRESSION_OUTPUT_MAX */
     struct zone_uses *zones; /* NULL: it can name only UTC and offsets */
 
     /* Receives one entry for each check of proto/reasons/doubts.def that the evaluation fails,

@@ -16,7 +16,7 @@ enum { SCALAR_BYTES_MAX = 9, HEAD_BYTES_MAX = 5 };
 
 static bool too_large(struct work *work)
 {
-    return work_limit_of(work, "its output is too large", EXPRESSION_OUTPUT_MAX, "bytes");
+    return work_limit_of(work, "its output is too large", work_output_max(work), "bytes");
 }
 
 static bool measure_add(struct measure *measure, size_t byte_count)
@@ -24,8 +24,8 @@ static bool measure_add(struct measure *measure, size_t byte_count)
     measure->byte_count += byte_count;
     measure->node_count++;
     /* A head is measured as the longest that there is, and takes at least one byte. */
-    if (measure->node_count > EXPRESSION_OUTPUT_MAX ||
-        measure->byte_count > EXPRESSION_OUTPUT_MAX + measure->node_count * SCALAR_BYTES_MAX)
+    if (measure->node_count > work_output_max(measure->work) ||
+        measure->byte_count > work_output_max(measure->work) + measure->node_count * SCALAR_BYTES_MAX)
         return too_large(measure->work);
     return work_charge_elements(measure->work, 1);
 }
@@ -47,7 +47,7 @@ static bool measure_known(struct measure *measure, struct value_cursor cursor,
     measure->node_count += extent.node_count - 1;
     measure->known_count += extent.node_count - 1;
     return measure_add(measure, extent.size) &&
-           (extent.size <= EXPRESSION_OUTPUT_MAX || too_large(measure->work));
+           (extent.size <= work_output_max(measure->work) || too_large(measure->work));
 }
 
 /* The bytes and the depth of a view, without opening it. */
@@ -77,7 +77,7 @@ static bool measure_encoded(struct measure *measure, struct datum datum, struct 
     }
     *value_out = bytes_of(datum.encoded, (size_t)(cursor.at - datum.encoded));
     measure->byte_count += value_out->size;
-    return value_out->size <= EXPRESSION_OUTPUT_MAX || too_large(measure->work);
+    return value_out->size <= work_output_max(measure->work) || too_large(measure->work);
 }
 
 static bool measure_datum(struct measure *measure, struct datum datum);
@@ -200,7 +200,7 @@ static bool is_worth_deferring(const struct measure *measure, struct datum datum
 {
     enum { DEFERRED_BYTES_MIN = 4096, OPENED_NODES_MAX = 256 };
     return datum.kind >= DATUM_ARRAY && measure->byte_count >= DEFERRED_BYTES_MIN &&
-           measure->byte_count <= EXPRESSION_OUTPUT_MAX &&
+           measure->byte_count <= work_output_max(measure->work) &&
            measure->node_count - measure->known_count <= OPENED_NODES_MAX && !has_nan(datum);
 }
 
@@ -223,7 +223,7 @@ bool datum_encode(struct work *work, struct datum datum, struct bytes *value_out
     struct buffer buffer = {
         .data = memory, .capacity = measure.byte_count, .limit = measure.byte_count};
     write_datum(work, &buffer, datum);
-    if (buffer.size > EXPRESSION_OUTPUT_MAX)
+    if (buffer.size > work_output_max(work))
         return too_large(work);
     *value_out = buffer_bytes(&buffer);
     return true;

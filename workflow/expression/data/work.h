@@ -12,6 +12,7 @@
 
 #include "proto/base/arena.h"
 #include "proto/base/error.h"
+#include "proto/base/limits.h"
 #include "workflow/expression/data/datum.h"
 
 enum {
@@ -36,6 +37,7 @@ struct work {
     const char *limit;      /* which limit was passed, for people */
     const char *limit_unit; /* of limit_max; NULL: the limit has no number */
     size_t limit_max;
+    size_t output_bytes_max; /* see struct expression_context */
     struct datum error;
     bool compares_handles;    /* see struct expression_context */
     const uint8_t *looked_at; /* the `text` of the large member that has ended it, or NULL */
@@ -63,6 +65,11 @@ struct work {
     bool has_traced_null;          /* an absent or a marked one has arisen */
     struct suspicions *suspicions; /* NULL: there are none */
 };
+
+static inline size_t work_output_max(const struct work *work)
+{
+    return work->output_bytes_max > 0 ? work->output_bytes_max : EXPRESSION_OUTPUT_MAX;
+}
 
 /* Spend; false: PAWL_E_LIMIT. */
 bool work_charge(struct work *work, uint64_t units);
