@@ -12,6 +12,7 @@
 #include "programs/common/shell/environment.h"
 #include "proto/base/arena.h"
 #include "proto/base/limits.h"
+#include "proto/large/lift.h"
 #include "runtime/log.h"
 
 struct runner {
@@ -31,7 +32,7 @@ static enum pawl_task_state task_execute(struct pawl_task *task, void *user)
                               .input = bytes_string(input),
                               .written = directives_take,
                               .user = &directives,
-                              .output_bytes_max = VALUE_BYTES_MAX};
+                              .output_bytes_max = LARGE_TEXT_BYTES_MAX};
     enum pawl_error error = PAWL_E_NO_MEMORY;
     if (input != NULL && program.environment != NULL)
         error = step_program_execute(&runner->running, task, &program, &diag);

@@ -25,6 +25,7 @@
 #include "programs/connect/sql.h"
 #include "programs/connect/stream/stream.h"
 #include "programs/connect/workspace.h"
+#include "proto/large/lift.h"
 #include "runtime/clock.h"
 #include "runtime/mistake.h"
 
@@ -87,6 +88,9 @@ static struct provider *provider_find(struct service *service, const char *type)
 }
 
 /* ---- a step ---- */
+
+/* Large arguments with their secrets, their JSON, and a response. */
+#define CALL_BYTES_MAX (LARGE_TEXT_BYTES_MAX + 3 * LARGE_VALUE_BYTES_MAX)
 
 static enum pawl_error call_run(struct service *service, struct call *call, struct buffer *output)
 {
@@ -178,8 +182,8 @@ static enum pawl_task_state task_execute(struct pawl_task *task, void *user)
 {
     struct service *service = user;
     struct connector *connector = &service->connector;
-    struct call call = {.connector = connector, .task = task, .arena = {.limit = 64 << 20}};
-    struct buffer output = {.limit = 0};
+    struct call call = {.connector = connector, .task = task, .arena = {.limit = CALL_BYTES_MAX}};
+    struct buffer output = {.limit = LARGE_BUFFER_BYTES_MAX};
     if (!running_begin(&connector->running, &call.running, task)) {
         metrics_count_step(&service->metrics, pawl_task_type(task), STEP_FAILED, 0);
         (void)call_fail(&call, "runtime", "no file descriptor is left");

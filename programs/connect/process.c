@@ -16,6 +16,7 @@
 #include "proto/base/array.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
+#include "proto/large/lift.h"
 #include "proto/text/json.h"
 #include "proto/text/shell_command.h"
 #include "runtime/log.h"
@@ -68,13 +69,9 @@ static enum pawl_error words_add(struct process *process, const char *const *wor
 static struct bytes text_of(struct call *call, struct bytes value)
 {
     struct bytes text;
-    struct buffer json = {.limit = 0};
     if (value.size == 0 || value_string(value, &text))
         return value.size == 0 ? value : text;
-    json_write(value, JSON_COMPACT, &json);
-    text = arena_copy(&call->arena, buffer_bytes(&json));
-    buffer_done(&json);
-    return text;
+    return json_text_of(&call->arena, value);
 }
 
 static enum pawl_error arguments_add(struct process *process)
@@ -371,8 +368,9 @@ static void container_end(const struct process *process)
 
 static void text_pack(struct bytes text, struct buffer *out)
 {
-    struct buffer whole = {.limit = 0};
+    struct buffer whole = {.limit = LARGE_BUFFER_BYTES_MAX};
     utf8_repair(text, &whole);
+    out->is_failed |= whole.is_failed;
     pack_string(out, buffer_bytes(&whole));
     buffer_done(&whole);
 }
@@ -480,12 +478,13 @@ static enum pawl_error execute(struct process *process, struct buffer *output)
                               .environment = process->environment,
                               .input = text_of(call, input),
                               .file = process->file,
-                              .output_bytes_max = result_filter(call).size > 0 ? UNREDUCED_BYTES_MAX
-                                                                               : VALUE_BYTES_MAX,
+                              .output_bytes_max = UNREDUCED_BYTES_MAX,
                               .errors_bytes_kept = VALUE_BYTES_MAX,
                               .keeps_errors = true,
                               .ending = &call->running.ending};
     struct pawl_diag diag = {.line = 0};
+    if (input.size > 0 && program.input.data == NULL)
+        return PAWL_E_NO_MEMORY;
     if (process->workspace.confinement.directory != NULL)
         program.confinement = &process->workspace.confinement;
     enum pawl_error error = program_execute(&program, &diag);

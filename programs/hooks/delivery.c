@@ -223,7 +223,7 @@ static enum pawl_error batch_build(struct reading *reading, struct rule_run *run
                                    struct rule_input *input, struct delivery *delivery)
 {
     struct rule_items items = {0};
-    run->fuel = HEAVIES_FUEL; /* for all items together */
+    run->fuel += HEAVIES_FUEL - HEAVY_FUEL; /* for all items together */
     enum pawl_error error = rule_split(run, delivery->rule, &items, reading->diag);
     if (error == PAWL_OK)
         error = items_build(reading, run, input, &items, delivery);
@@ -270,7 +270,7 @@ static enum pawl_error rules_apply(struct reading *reading, struct arena *scratc
                                .traceparent = post_header(reading->post, "traceparent"),
                                .now_us = clock_wall_us(),
                                .can_name_own_id = true};
-    struct rule_run run = {.input = &input, .scratch = scratch, .fuel = HEAVY_FUEL};
+    struct rule_run run = rule_run_of(&input, scratch);
     if (!endpoint->logs_payloads)
         input.withheld_error = "an expression of the rule has failed; " CAUSE_WITHHELD;
     members_pack(reading);

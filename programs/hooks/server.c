@@ -10,6 +10,7 @@
 #include "programs/hooks/callback.h"
 #include "programs/hooks/token.h"
 #include "programs/hooks/webhook.h"
+#include "proto/large/lift.h"
 #include "proto/text/json.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
@@ -140,7 +141,7 @@ static enum MHD_Result reply_queue(struct MHD_Connection *handle, const struct e
                                    struct reply reply, struct buffer *content)
 {
     struct bytes text = bytes_string(reply.text);
-    struct buffer body = {0};
+    struct buffer body = {.limit = LARGE_BUFFER_BYTES_MAX};
     const bool is_json = content->size > 0 && !value_string(buffer_bytes(content), &text);
     if (is_json)
         json_write(buffer_bytes(content), JSON_COMPACT, &body);
@@ -291,7 +292,7 @@ static enum MHD_Result request_answer(struct server *server, struct connection *
     struct post post = {.body = buffer_bytes(&connection->body),
                         .query = buffer_bytes(&connection->query)};
     struct pawl_diag diag = {0};
-    struct buffer content = {0};
+    struct buffer content = {.limit = LARGE_BUFFER_BYTES_MAX};
     struct reply reply = connection->refusal.status != 0 ? connection->refusal : busy;
     if (connection->refusal.status == 0 && !connection->query.is_failed &&
         answering_start(server, connection, &post.may_wait)) {

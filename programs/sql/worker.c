@@ -9,6 +9,7 @@
 #include "programs/sql/copy/copy.h"
 #include "programs/sql/service.h"
 #include "programs/sql/steps/statements.h"
+#include "proto/large/lift.h"
 #include "proto/reasons/argument_notes.h"
 
 static const struct {
@@ -127,8 +128,8 @@ enum pawl_task_state step_handle(struct pawl_task *task, void *user)
                                       .namespace = pawl_task_namespace(task),
                                       .key = pawl_task_idempotency_key(task),
                                       .watch = {.is_cancelled = is_cancelled, .user = &running}};
-    struct arena arena = {0};
-    struct buffer result = {0};
+    struct arena arena = {.limit = 2 * LARGE_TEXT_BYTES_MAX}; /* the parameters as text */
+    struct buffer result = {.limit = LARGE_BUFFER_BYTES_MAX};
     size_t size;
     const void *input = pawl_task_input_msgpack(task, &size);
     if (!running_begin(&service->running, &running, task)) {

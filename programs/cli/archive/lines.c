@@ -8,7 +8,7 @@
 #include "programs/cli/process/texts.h"
 #include "programs/common/resources/document.h"
 #include "proto/base/limits.h"
-#include "proto/text/json.h"
+#include "proto/text/json_large.h"
 
 enum { CHUNK_BYTES = 64 << 10 };
 
@@ -94,7 +94,7 @@ enum pawl_error line_parse(struct bytes text, struct buffer *value, struct bytes
 {
     const struct value_limits limits = {LINE_BYTES_MAX, VALUE_STACK_MAX, UINT32_MAX};
     buffer_reset(value);
-    TRY(json_read(text, &limits, value, diag));
+    TRY(json_read_large(text, &limits, false, value, diag));
 
     *workflow_out = member_of(buffer_bytes(value), "workflow");
     if (workflow_out->size == 0 ||

@@ -101,7 +101,7 @@ static struct bytes names_adapt(const struct arguments *arguments, bool is_stand
 }
 
 enum exit_code with_archived_run(const struct arguments *arguments,
-                                 void (*print)(const struct arguments *arguments,
+                                 enum exit_code (*print)(const struct arguments *arguments,
                                                const struct archived_run *run))
 {
     const char *space = arguments->values[OPTION_NAMESPACE];
@@ -109,6 +109,7 @@ enum exit_code with_archived_run(const struct arguments *arguments,
                             .space = bytes_string(space).size > 0 ? space : "default"};
     struct buffer scratch[2] = {0};
     struct bytes line = {0};
+    enum exit_code code = EXIT_OK;
     if (arguments->values[OPTION_FOLLOW] != NULL) {
         (void)error_print(arguments, PAWL_E_INVALID,
                           "an archived run gets no new events; remove --follow", NULL);
@@ -123,8 +124,8 @@ enum exit_code with_archived_run(const struct arguments *arguments,
             names_adapt(arguments, is_standard, API_Workflow, workflow, &scratch[0]),
             names_adapt(arguments, is_standard, API_HistoryEvent, member_of(line, "events"),
                         &scratch[1]),
-            value_map_is_true(line, BYTES_LITERAL("truncated"))};
-        print(arguments, &run);
+            value_map_is_true(line, BYTES_LITERAL("truncated")), member_of(line, "values")};
+        code = print(arguments, &run);
     }
 
     buffer_done(&scratch[0]);
@@ -132,7 +133,7 @@ enum exit_code with_archived_run(const struct arguments *arguments,
     for (size_t i = 0; i < BY_COUNT; i++)
         buffer_done(&lookup.searches[i].line);
     if (error == PAWL_OK)
-        return EXIT_OK;
+        return code;
     return error_print(arguments, error, lookup.diag.text,
                        error == PAWL_E_NOT_FOUND ? "select the namespace with -n"
                                                  : "check the files that --archive names");

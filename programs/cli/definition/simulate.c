@@ -5,6 +5,7 @@
 
 #include "programs/cli/definition/commands.h"
 #include "programs/common/shell/print.h"
+#include "proto/large/lift.h"
 #include "proto/text/json.h"
 #include "runtime/clock.h"
 #include "runtime/zones.h"
@@ -20,7 +21,7 @@ static void system_time_give(struct simulation *simulation)
 
 static enum pawl_error line_answer(struct simulation *simulation, struct bytes line)
 {
-    struct buffer response = {0}, text = {0};
+    struct buffer response = {.limit = LARGE_BUFFER_BYTES_MAX}, text = response;
     system_time_give(simulation);
     simulation_ask(simulation, line, &response);
     if (!response.is_failed)
@@ -51,7 +52,7 @@ enum exit_code simulate_run(const struct arguments *arguments)
     struct simulation *simulation =
         simulation_new(zones_installed()->count > 0 ? zones_installed() : NULL);
     enum pawl_error error = simulation != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
-    struct buffer line = {0};
+    struct buffer line = {.limit = RESTORED_BYTES_MAX};
 
     while (error == PAWL_OK && (error = line_read(&line)) == PAWL_OK && line.size > 0)
         error = line_answer(simulation, buffer_bytes(&line));
@@ -59,6 +60,6 @@ enum exit_code simulate_run(const struct arguments *arguments)
     buffer_done(&line);
     simulation_free(simulation);
     if (error == PAWL_E_LIMIT)
-        return error_print(arguments, error, "a line of the input exceeds 64 MiB", NULL);
+        return error_print(arguments, error, "a line of the input exceeds 256 MiB", NULL);
     return error == PAWL_OK ? EXIT_OK : error_print(arguments, error, pawl_error_text(error), NULL);
 }

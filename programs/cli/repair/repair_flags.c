@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "programs/common/shell/json_given.h"
+#include "proto/large/lift.h"
 #include "proto/text/json.h"
 #include "proto/value/counted.h"
 
@@ -107,6 +108,7 @@ enum exit_code repair_flags_read(struct session *session, enum repair_scope scop
             code = option_pack(session, each, &packed);
     counted_close(options);
 
+    json->limit = LARGE_BUFFER_BYTES_MAX;
     json->is_failed |= packed.is_failed;
     if (code == EXIT_OK && !json->is_failed)
         json_write(buffer_bytes(&packed), JSON_COMPACT, json);

@@ -2,12 +2,14 @@
  * the disk. It can be killed at any moment: what was not deleted yet is written again by the next
  * one, under the same run.
  */
+#include <assert.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "programs/cli/archive/archive_file.h"
+#include "programs/cli/archive/lines.h"
 #include "programs/cli/archive/place.h"
 #include "programs/cli/archive/stored_files.h"
 #include "programs/cli/workflow/commands.h"
@@ -16,6 +18,8 @@
 #include "programs/common/resources/document.h"
 #include "proto/base/array.h"
 #include "proto/base/failpoint.h"
+#include "proto/large/lift.h"
+#include "proto/large/summary.h"
 #include "proto/text/file_id.h"
 #include "proto/text/json.h"
 #include "workflow/time/duration.h"
@@ -63,9 +67,11 @@ struct hand {
     struct archive *archive;
     struct session session;        /* with an answer and a text of its own */
     struct buffer line;            /* what is not in the file yet of the run at hand */
+    size_t flushed_bytes;          /* of that line, which are in the file */
     bool has_file;                 /* its line is long, and the others wait until it has ended */
     enum pawl_error error;         /* of writing inside of a history */
     struct buffer file_keys;       /* of the run's stored files that were handled lately */
+    struct buffer members;         /* the distinct handles of the run's large members */
     struct pawl_diag copy_failure; /* of this run; empty if there is none */
     pthread_t thread;
 };
@@ -90,6 +96,7 @@ static enum pawl_error hands_work(struct archive *archive, void *(*work)(void *h
         pawl_answer_free(hands[i].session.answer);
         buffer_done(&hands[i].line);
         buffer_done(&hands[i].file_keys);
+        buffer_done(&hands[i].members);
     }
     return archive->error;
 }
@@ -167,6 +174,7 @@ static enum pawl_error line_flush(struct hand *hand)
     if (hand->line.is_failed)
         return diag_fail(&hand->session.diag, PAWL_E_NO_MEMORY, "no memory for a workflow");
     TRY(archive_write(&hand->archive->file, buffer_bytes(&hand->line), &hand->session.diag));
+    hand->flushed_bytes += hand->line.size;
     buffer_reset(&hand->line);
     return PAWL_OK;
 }
@@ -177,10 +185,25 @@ static enum pawl_error put(struct hand *hand, const char *text)
     return hand->line.size > LINE_BYTES_KEPT ? line_flush(hand) : PAWL_OK;
 }
 
-static void answer_write(const struct hand *hand, enum api_schema schema, struct bytes answer,
+static void members_note(struct hand *hand, struct bytes answer)
+{
+    struct value_cursor cursor = value_cursor_of(answer);
+    struct value_handle handle;
+    for (struct bytes summary; summary_next(&cursor, &summary, &handle);) {
+        const struct value_handle *known = (const struct value_handle *)hand->members.data;
+        size_t left = hand->members.size / sizeof handle;
+        while (left > 0 && memcmp(known[left - 1].id, handle.id, sizeof handle.id) != 0)
+            left--;
+        if (left == 0)
+            buffer_append(&hand->members, &handle, sizeof handle);
+    }
+}
+
+static void answer_write(struct hand *hand, enum api_schema schema, struct bytes answer,
                          struct buffer *json_out)
 {
     struct buffer scratch = {0};
+    members_note(hand, answer);
     answer = answer_named(hand->session.arguments, schema, answer, &scratch);
     if (scratch.is_failed)
         json_out->is_failed = true;
@@ -232,6 +255,73 @@ static enum pawl_error events_put(struct hand *hand, struct history_pages *pages
     return error == PAWL_OK || error == PAWL_E_NOT_FOUND ? hand->error : error;
 }
 
+/* No command could read a longer line, or erase it. The run then stays in the cluster. */
+static bool line_has_room(struct hand *hand, const char *run, uint64_t bytes)
+{
+    if (hand->flushed_bytes + hand->line.size + bytes <= LINE_BYTES_MAX - LINE_BYTES_KEPT)
+        return true;
+    (void)diag_fail(&hand->copy_failure, PAWL_E_LIMIT,
+                    "with its large values, run %s exceeds the 1 GiB of a line", run);
+    return false;
+}
+
+static enum pawl_error member_put(struct hand *hand, const char *run, const char *id,
+                                  size_t *count)
+{
+    struct pawl_answer *answer = NULL;
+    const enum pawl_error error =
+        pawl_large_value(hand->session.pawl, run, id, &answer, &hand->session.diag);
+    if (error != PAWL_OK) {
+        pawl_answer_free(answer);
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error; /* data can look like a summary */
+    }
+
+    struct buffer text = {.limit = LARGE_BUFFER_BYTES_MAX};
+    struct bytes member;
+    char key[MEMBER_ID_TEXT_BYTES + 4];
+    member.data = pawl_answer_msgpack(answer, &member.size);
+    files_copy(hand, run, member);
+    snprintf(key, sizeof key, "%s\"%s\":", *count > 0 ? "," : "", id);
+    buffer_append(&text, key, strlen(key));
+    json_write(member, JSON_COMPACT, &text);
+    pawl_answer_free(answer);
+
+    if (line_has_room(hand, run, text.size)) {
+        assert(hand->line.size == 0);
+        buffer_done(&hand->line);
+        hand->line = text;
+        ++*count;
+    } else {
+        buffer_done(&text);
+    }
+    const enum pawl_error flushed = line_flush(hand);
+    buffer_done(&hand->line);
+    return flushed;
+}
+
+/* A history repeats a large member in many events, so the line has each once, under its ID. */
+static enum pawl_error members_put(struct hand *hand, const char *run)
+{
+    const struct value_handle *members = (const struct value_handle *)hand->members.data;
+    const size_t count = hand->members.size / sizeof *members;
+    uint64_t bytes = 0;
+    if (hand->members.is_failed)
+        return diag_fail(&hand->session.diag, PAWL_E_NO_MEMORY, "no memory for a workflow");
+    for (size_t i = 0; i < count; i++)
+        bytes += members[i].size;
+    if (count == 0 || hand->copy_failure.text[0] != '\0' || !line_has_room(hand, run, bytes))
+        return PAWL_OK;
+
+    TRY(put(hand, ",\"values\":{"));
+    TRY(line_flush(hand)); /* The others wait from here on, so only one member is in memory. */
+    for (size_t i = 0, written = 0; i < count && hand->copy_failure.text[0] == '\0'; i++) {
+        char id[MEMBER_ID_TEXT_BYTES];
+        member_id_format(members[i].id, id);
+        TRY(member_put(hand, run, id, &written));
+    }
+    return put(hand, "}");
+}
+
 /* It may be retried, or deleted by its rule, at any moment: then the line says that it is not
  * whole, and the run is not deleted. */
 static enum pawl_error line_write(struct hand *hand, const char *run, struct archived *archived)
@@ -246,6 +336,8 @@ static enum pawl_error line_write(struct hand *hand, const char *run, struct arc
         error = put(hand, "],\"workflow\":");
     if (error == PAWL_OK)
         error = workflow_put(hand, &target, &has_ended);
+    if (error == PAWL_OK)
+        error = members_put(hand, run);
     const bool has_files = hand->copy_failure.text[0] == '\0';
     const bool is_whole = has_ended && pages.told[0] != '\0' && has_files;
     if (error == PAWL_OK && pages.is_truncated)
@@ -311,6 +403,8 @@ static void run_write(struct hand *hand, const char *run)
     if (!can_go(hand, run))
         return;
     buffer_reset(&hand->file_keys);
+    buffer_reset(&hand->members);
+    hand->flushed_bytes = 0;
     hand->copy_failure = (struct pawl_diag){0};
     enum pawl_error error = line_write(hand, run, &archived);
     if (!hand->has_file)

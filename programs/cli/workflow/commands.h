@@ -10,6 +10,7 @@ enum exit_code events_ls(const struct arguments *arguments);
 enum exit_code workflow_start(const struct arguments *arguments);
 enum exit_code workflow_show(const struct arguments *arguments);
 enum exit_code workflow_result(const struct arguments *arguments);
+enum exit_code workflow_value(const struct arguments *arguments);
 enum exit_code workflow_follow(const struct arguments *arguments);
 enum exit_code workflow_ls(const struct arguments *arguments);
 enum exit_code workflow_count(const struct arguments *arguments);

@@ -268,7 +268,7 @@ static void archived_rows_print(const struct arguments *arguments, const struct 
     buffer_done(&page);
 }
 
-static void archived_print(const struct arguments *arguments, const struct archived_run *run)
+static enum exit_code archived_print(const struct arguments *arguments, const struct archived_run *run)
 {
     if (run->is_truncated)
         fputs("the oldest events were no longer retained when the run was archived\n", stderr);
@@ -276,6 +276,7 @@ static void archived_print(const struct arguments *arguments, const struct archi
         archived_json_print(run);
     else
         archived_rows_print(arguments, run);
+    return EXIT_OK;
 }
 
 enum exit_code workflow_history(const struct arguments *arguments)

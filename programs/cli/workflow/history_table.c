@@ -2,10 +2,10 @@
 
 #include <stdio.h>
 
+#include "programs/common/shell/described.h"
 #include "programs/common/shell/print.h"
 #include "proto/reasons/details.h"
 #include "proto/reasons/legacy.h"
-#include "proto/text/json.h"
 #include "workflow/definition/read/node.h"
 
 /* The titles are padded to their longest value, so that all pages align. */
@@ -24,7 +24,7 @@ static void part_append(struct buffer *out, const char *label, struct bytes valu
     if (value_string(value, &text))
         buffer_append(out, text.data, text.size);
     else
-        json_write(value, JSON_COMPACT, out);
+        described_json_write(value, out);
 }
 
 /* The type of an error would fill the line, so its message stands for it. */

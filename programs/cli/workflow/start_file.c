@@ -12,8 +12,9 @@
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/text_file.h"
 #include "proto/base/array.h"
+#include "proto/large/lift.h"
 #include "proto/text/json.h"
-#include "proto/text/json_quoting.h"
+#include "proto/text/json_large.h"
 #include "proto/value/counted.h"
 #include "runtime/clock.h"
 
@@ -85,9 +86,9 @@ static void copies_count(struct line *lines, size_t count)
 
 static enum pawl_error line_hash(struct line *line, const char *definition, struct pawl_diag *diag)
 {
-    struct buffer value = {0}, content = {0};
+    struct buffer value = {0}, content = {.limit = LARGE_BUFFER_BYTES_MAX};
     uint8_t hash[crypto_generichash_BYTES];
-    enum pawl_error error = json_read_input(line->text, NULL, &value, diag);
+    enum pawl_error error = json_read_large(line->text, &value_limits_large, true, &value, diag);
     if (error == PAWL_OK) {
         buffer_append(&content, definition, strlen(definition) + 1);
         json_write(buffer_bytes(&value), JSON_COMPACT, &content);
@@ -153,7 +154,8 @@ static void start_send(struct job *job, struct pending *pending)
         snprintf(suffix, sizeof suffix, "-%u", line->copy + 1);
     snprintf(pending->id, sizeof pending->id, "%s-%s%s", job->prefix,
              sodium_bin2hex(hash, sizeof hash, line->hash, HASH_BYTES), suffix);
-    enum pawl_error error = json_read(line->text, NULL, &input, &pending->diag);
+    enum pawl_error error =
+        json_read_large(line->text, &value_limits_large, false, &input, &pending->diag);
     struct pawl_diag diag = pending->diag;
     start.workflow_id = pending->id;
     start.on_reuse = PAWL_REUSE_REJECT;

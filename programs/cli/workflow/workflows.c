@@ -8,6 +8,7 @@
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/loops.h"
 #include "programs/cli/workflow/wait.h"
+#include "programs/common/shell/described.h"
 #include "programs/common/shell/json_given.h"
 #include "programs/common/shell/target.h"
 #include "proto/base/limits.h"
@@ -201,6 +202,7 @@ static void show_print(struct bytes answer)
     unknown_outcomes_print(answer);
     if (value_map_get(answer, BYTES_LITERAL("omitted"), &omitted))
         fprintf(stderr, "only the newest entries are shown; pawl wf history lists all of them\n");
+    download_hint_print(answer);
 }
 
 /* `answer` still has the cluster's names. */
@@ -228,12 +230,13 @@ static enum exit_code instance_show(struct session *session, const struct pawl_t
     return EXIT_OK;
 }
 
-static void archived_print(const struct arguments *arguments, const struct archived_run *run)
+static enum exit_code archived_print(const struct arguments *arguments, const struct archived_run *run)
 {
     if (wants_json(arguments))
         json_print(run->workflow);
     else
         workflow_print(run->workflow);
+    return EXIT_OK;
 }
 
 enum exit_code workflow_show(const struct arguments *arguments)

@@ -5,9 +5,11 @@
 #include <sysexits.h>
 
 #include "proto/base/utf8.h"
+#include "proto/large/lift.h"
 #include "proto/messages/client_messages.h"
 #include "proto/messages/remote_messages.h"
 #include "proto/text/json.h"
+#include "proto/text/json_large.h"
 
 const struct outcome_code outcome_codes[] = {
     {EX_USAGE, "EX_USAGE", "configuration", true},
@@ -284,7 +286,7 @@ void outcome_report(struct pawl_task *task, const struct program *program)
     if (is_blank(output))
         pack_null(&value);
     else
-        error = json_read(output, NULL, &value, &diag);
+        error = json_read_large(output, &value_limits_large, false, &value, &diag);
     if (error == PAWL_OK)
         error = pawl_task_complete_msgpack(task, value.data, value.size, &diag);
     if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT)

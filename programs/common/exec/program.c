@@ -15,6 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "proto/base/limits.h"
 #include "runtime/log.h"
 #include "runtime/log_writer.h"
 
@@ -372,6 +373,8 @@ enum pawl_error program_execute(struct program *program, struct pawl_diag *diag)
     bool is_open = streams.input >= 0 && (streams.file >= 0 || program->file.data == NULL) &&
                    pipe_open(&streams.output) && pipe_open(&streams.errors) &&
                    (program->written == NULL || pipe_open(&streams.extra));
+    if (program->output_bytes_max >= BUFFER_BYTES_MAX)
+        program->output.limit = program->output_bytes_max;
     enum pawl_error error = is_open ? run_to_end(program, &streams, diag)
                                     : diag_fail(diag, PAWL_E_IO, "no file or pipe for %s: %s",
                                                 program->words[0], strerror(errno));

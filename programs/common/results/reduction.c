@@ -2,6 +2,7 @@
 
 #include <pthread.h>
 
+#include "proto/large/lift.h"
 #include "runtime/clock.h"
 #include "workflow/expression/expression.h"
 
@@ -18,7 +19,8 @@ static enum pawl_error compiled_evaluate(const struct expression *expression, st
                                                .now_us = clock_wall_us(),
                                                .fuel = &fuel,
                                                .arena = &work,
-                                               .arena_bytes_max = FILTER_ARENA_MAX};
+                                               .arena_bytes_max = FILTER_ARENA_MAX,
+                                               .output_bytes_max = LARGE_VALUE_BYTES_MAX};
     struct bytes output;
 
     pthread_mutex_lock(&mutex);
@@ -47,7 +49,7 @@ enum pawl_error reduction_evaluate(struct bytes program, struct bytes input, str
 static enum pawl_error filter_apply(struct bytes filter, struct buffer *result,
                                     struct pawl_diag *diag)
 {
-    struct buffer reduced = {0};
+    struct buffer reduced = {.limit = LARGE_BUFFER_BYTES_MAX};
     pack_map(&reduced, 2);
     pack_text(&reduced, "outputFilter");
     pack_binary(&reduced, filter);
@@ -58,14 +60,17 @@ static enum pawl_error filter_apply(struct bytes filter, struct buffer *result,
     TRY(error);
 
     /* The output may fit only without the filter beside it. */
-    return value_check(buffer_bytes(result), NULL, diag) == PAWL_OK ? PAWL_OK : PAWL_E_EXPRESSION;
+    return value_check(buffer_bytes(result), &value_limits_large, diag) == PAWL_OK
+               ? PAWL_OK
+               : PAWL_E_EXPRESSION;
 }
 
 enum pawl_error reduction_apply(struct bytes filter, struct buffer *result, struct pawl_diag *diag)
 {
-    if (result->is_failed || value_check(buffer_bytes(result), NULL, diag) != PAWL_E_LIMIT)
+    if (result->is_failed || value_check(buffer_bytes(result), NULL, NULL) != PAWL_E_LIMIT)
         return PAWL_OK;
-    return filter.size > 0 ? filter_apply(filter, result, diag) : PAWL_E_LIMIT;
+    return filter.size > 0 ? filter_apply(filter, result, diag)
+                           : value_check(buffer_bytes(result), &value_limits_large, diag);
 }
 
 const char *reduction_read_sensitive(struct bytes arguments, struct bytes filter,

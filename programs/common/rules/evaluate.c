@@ -34,7 +34,8 @@ static void evaluation_init(struct evaluation *evaluation, struct rule_run *run,
                                         .arena = run->scratch,
                                         .zones = &evaluation->zones,
                                         .fuel = &run->fuel,
-                                        .arena_bytes_max = HEAVY_ARENA_MAX,
+                                        .arena_bytes_max = run->scratch->limit,
+                                        .output_bytes_max = LARGE_VALUE_BYTES_MAX,
                                         .now_us = run->input->now_us,
                                         .doubts = checking == CHECKED ? &evaluation->doubts : NULL},
                             .variables = {[VARIABLE_MESSAGE] = run->input->description,
@@ -215,7 +216,7 @@ static enum pawl_error use_check(struct evaluation *evaluation, const struct rul
                                  bool *is_bare_out)
 {
     /* The check evaluates parts again, which must not count against the memory of the rule. */
-    struct arena arena = {.limit = HEAVY_ARENA_MAX};
+    struct arena arena = {.limit = evaluation->context.arena_bytes_max};
     struct doubts doubts = {NULL, 0};
     struct expression_context context = evaluation->context;
     context.arena = &arena;

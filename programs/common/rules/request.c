@@ -6,6 +6,7 @@
 #include "programs/common/rules/evaluate.h"
 #include "programs/common/rules/numbers.h"
 #include "proto/base/limits.h"
+#include "proto/large/lift.h"
 #include "proto/names/workflow_id.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
@@ -121,6 +122,7 @@ static enum pawl_error arguments_take(struct request *request, struct bytes argu
     struct buffer *storage = &request->storage;
     const char *parts[PART_COUNT];
     size_t bounds[PART_COUNT + 1] = {input.size};
+    storage->limit = LARGE_BUFFER_BYTES_MAX;
     buffer_append(storage, input.data, input.size);
     for (size_t i = 0; i < PART_TRACE; i++) {
         const struct bytes value = member_of(arguments, keys[i]);
@@ -177,6 +179,16 @@ static bool is_exactly_right(const struct rule_run *run, const struct in_rule *r
     return rule_condition_evaluate(&second, rule->condition, run->input->data, CHECKED, &holds,
                                    &ignored) == PAWL_OK &&
            holds == is_match;
+}
+
+struct rule_run rule_run_of(const struct rule_input *input, struct arena *scratch)
+{
+    /* Passing a large message on to a start measures and copies it a few times. */
+    const size_t large_bytes = input->data.size > VALUE_BYTES_MAX ? input->data.size : 0;
+    scratch->limit = HEAVY_ARENA_MAX + 4 * large_bytes;
+
+    return (struct rule_run){
+        .input = input, .scratch = scratch, .fuel = HEAVY_FUEL + 4 * (uint64_t)large_bytes};
 }
 
 enum pawl_error rule_test(struct rule_run *run, const struct in_rule *rule, bool *is_match_out,
@@ -273,7 +285,7 @@ enum pawl_error rule_split(struct rule_run *run, const struct in_rule *rule,
 enum pawl_error request_build(const struct rule_input *input, struct arena *scratch,
                               struct request *request, struct pawl_diag *diag)
 {
-    struct rule_run run = {.input = input, .scratch = scratch, .fuel = HEAVY_FUEL};
+    struct rule_run run = rule_run_of(input, scratch);
     for (size_t i = 0; i < input->rule_count; i++) {
         bool is_match;
         const enum pawl_error error = rule_test(&run, &input->rules[i], &is_match, diag);

@@ -51,6 +51,8 @@ struct rule_run {
     uint64_t fuel;    /* for all rules together */
     bool is_doubtful; /* the error is a doubtful value, which a corrected rule may be able to use */
 };
+/* Sets the limit of `scratch`, which grows with a large message, as the fuel does. */
+struct rule_run rule_run_of(const struct rule_input *input, struct arena *scratch);
 MUST_USE enum pawl_error rule_test(struct rule_run *run, const struct in_rule *rule,
                                    bool *is_match_out, struct pawl_diag *diag);
 MUST_USE enum pawl_error rule_apply(struct rule_run *run, const struct in_rule *rule,

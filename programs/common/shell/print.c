@@ -6,9 +6,11 @@
 #include <stdlib.h>
 
 #include "client/open.h"
+#include "programs/common/shell/described.h"
 #include "programs/common/shell/screen.h"
 #include "programs/common/vocabulary/hints.h"
 #include "proto/base/utf8.h"
+#include "proto/large/lift.h"
 #include "proto/messages/redact.h"
 #include "proto/reasons/legacy.h"
 #include "proto/text/json.h"
@@ -215,11 +217,15 @@ void text_lines_print(FILE *file, struct bytes text)
 
 void json_text_print(FILE *file, struct bytes json)
 {
+    size_t begin = 0;
     for (size_t i = 0; i < json.size; i++)
-        if (is_c1(json, i))
+        if (is_c1(json, i)) {
+            fwrite(json.data + begin, 1, i - begin, file);
             fprintf(file, "\\u%04x", json.data[++i]);
-        else
-            fputc(json.data[i], file);
+            begin = i + 1;
+        }
+    if (begin < json.size)
+        fwrite(json.data + begin, 1, json.size - begin, file);
 }
 
 /* The text of an error is what happened, then what to do now. Who is told what is wrong with a
@@ -296,7 +302,7 @@ enum exit_code error_print_reason(const struct arguments *arguments, enum pawl_e
 
 void json_print(struct bytes value)
 {
-    struct buffer json = {0};
+    struct buffer json = {.limit = LARGE_BUFFER_BYTES_MAX};
     json_write(value.size > 0 ? value : value_null, JSON_COMPACT, &json);
     json_text_print(stdout, buffer_bytes(&json));
     fputc('\n', stdout);
@@ -350,7 +356,7 @@ static void cell_write(struct bytes key, struct bytes value, struct buffer *out)
     else if (value_string(value, &text))
         buffer_append(out, text.data, text.size);
     else
-        json_write(value, JSON_COMPACT, out);
+        described_json_write(value, out);
 }
 
 void map_print(struct bytes value)

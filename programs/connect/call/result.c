@@ -4,6 +4,7 @@
 #include "programs/common/results/reduction.h"
 #include "programs/connect/call/values.h"
 #include "programs/connect/call/warning.h"
+#include "proto/large/lift.h"
 #include "proto/text/callback_token.h"
 
 static bool is_http(const char *type)
@@ -85,7 +86,7 @@ void result_mask(struct call *call, struct buffer *result)
 
 enum pawl_error result_mask_body(struct call *call, struct bytes *body)
 {
-    struct buffer masked = {0};
+    struct buffer masked = {.limit = LARGE_BUFFER_BYTES_MAX};
     if (!masks_occur(&call->carried, *body))
         return PAWL_OK;
 

@@ -14,8 +14,8 @@ void result_privacy_begin(struct call *call);
 /* Replaces the carried secrets in a result, or in a body that is not read as JSON. */
 void result_mask(struct call *call, struct buffer *result);
 MUST_USE enum pawl_error result_mask_body(struct call *call, struct bytes *body);
-/* Masks the result. Leaves one that is within the limits of a value as it is. Fails the call if a
- * larger one has no filter, if the filter fails, or if its output is still too large. */
+/* Masks the result, and applies the filter to a large one. Fails the call if the filter fails, or
+ * if the result exceeds the limit of a value. */
 MUST_USE enum pawl_error result_fit(struct call *call, struct buffer *result);
 
 #endif

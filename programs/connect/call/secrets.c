@@ -12,6 +12,7 @@
 #include "proto/base/limits.h"
 #include "proto/base/text_place.h"
 #include "proto/base/utf8.h"
+#include "proto/large/lift.h"
 #include "proto/text/callback_token.h"
 #include "proto/files/files_guard.h"
 #include "runtime/bounded.h"
@@ -364,7 +365,7 @@ enum pawl_error secrets_fill(const char *directory, const char *callback_url,
     const struct bytes name = value_map_string(arguments, BYTES_LITERAL("callback"));
     const struct bytes url = bytes_string(callback_url);
     const struct filling filling = {directory, arena, masks, diag, name, url, carried};
-    struct buffer filled = {.limit = 0};
+    struct buffer filled = {.limit = LARGE_BUFFER_BYTES_MAX};
     struct ways ways = {.count = 0};
     struct bytes places;
     *filled_out = arguments;

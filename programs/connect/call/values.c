@@ -1,6 +1,8 @@
 #include "programs/connect/call/values.h"
 
+#include "proto/large/lift.h"
 #include "proto/text/json.h"
+#include "proto/text/json_large.h"
 #include "proto/value/counted.h"
 
 static struct value_cursor content_of(struct bytes value, enum value_kind kind)
@@ -44,7 +46,7 @@ uint32_t element_count(struct bytes array)
 
 struct bytes map_overlay(struct arena *arena, struct bytes base, struct bytes over)
 {
-    struct buffer pairs = {0};
+    struct buffer pairs = {.limit = LARGE_BUFFER_BYTES_MAX};
     struct bytes name, value;
     const struct counted map = counted_map(&pairs);
     for (int is_over = 0; is_over <= 1; is_over++)
@@ -78,7 +80,7 @@ void value_text_append(struct bytes value, struct buffer *out)
 
 struct bytes json_text_of(struct arena *arena, struct bytes value)
 {
-    struct buffer text = {0};
+    struct buffer text = {.limit = LARGE_BUFFER_BYTES_MAX};
     json_write(value, JSON_COMPACT, &text);
     return arena_take(arena, &text);
 }
@@ -88,7 +90,7 @@ enum pawl_error json_value_of(struct arena *arena, struct bytes text,
                               struct pawl_diag *diag)
 {
     struct buffer value = {0};
-    const enum pawl_error error = json_read(text, limits, &value, diag);
+    const enum pawl_error error = json_read_large(text, limits, false, &value, diag);
     *value_out = arena_take(arena, &value);
     return error == PAWL_OK && value_out->data == NULL ? PAWL_E_NO_MEMORY : error;
 }

@@ -12,7 +12,12 @@
 #include "programs/connect/http/kept.h"
 #include "programs/connect/stream/stored_list.h"
 
-enum { ROWS_DEFAULT = 1000, DOCUMENT_BYTES_MAX = 60 << 20, DOCUMENT_MILLION_NODES_MAX = 4 };
+enum {
+    ROWS_DEFAULT = 1000,
+    UNLOCKED_BYTES_MAX = 10 << 20,
+    DOCUMENT_BYTES_MAX = 60 << 20,
+    DOCUMENT_MILLION_NODES_MAX = 4,
+};
 
 static bool is_given(const struct call *call, const char *name)
 {
@@ -167,7 +172,7 @@ enum pawl_error file_read_run(struct call *call, struct buffer *output)
         return call_refuse(call, "validation",
                            "%s is larger than %d MiB; read it with pawl.file.rows or a script",
                            upload->file.name, DOCUMENT_BYTES_MAX >> 20);
-    if (upload->file.size <= RESPONSE_BYTES_MAX)
+    if (upload->file.size <= UNLOCKED_BYTES_MAX)
         return document_load(call, upload, output);
 
     struct kept_lock lock;

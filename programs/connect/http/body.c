@@ -9,6 +9,7 @@
 #include "programs/connect/http/style.h"
 #include "programs/connect/stream/stream.h"
 #include "proto/base/array.h"
+#include "proto/large/lift.h"
 #include "proto/text/file_id.h"
 #include "proto/text/json.h"
 
@@ -37,7 +38,7 @@ static struct value_cursor occurrences_of(struct bytes value, struct bytes optio
 static enum pawl_error occurrence_encode(struct call *call, struct bytes name, struct bytes value,
                                          struct bytes options, struct bytes *text_out)
 {
-    struct buffer text = {0};
+    struct buffer text = {.limit = LARGE_BUFFER_BYTES_MAX};
     const struct bytes type = value_map_string(options, KEY("contentType"));
     if (is_structured(value) && !content_takes_json(type))
         return call_refuse(call, "configuration",
@@ -303,7 +304,7 @@ static enum pawl_error files_embed(struct call *call, struct request *request, s
 enum pawl_error body_set(struct call *call, struct request *request, struct bytes value,
                          struct bytes fields)
 {
-    struct buffer text = {0};
+    struct buffer text = {.limit = LARGE_BUFFER_BYTES_MAX};
     const bool is_string = value_kind_of(value) == VALUE_STRING;
     bool is_marked = binary_is_marked(value);
     if (strcmp(request->method, "HEAD") == 0)

@@ -8,10 +8,12 @@
 #include "programs/common/rules/numbers.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
+#include "proto/large/lift.h"
 #include "proto/text/json.h"
+#include "proto/text/json_large.h"
 
 const struct value_limits response_limits = {
-    .bytes_max = BUFFER_BYTES_MAX, .depth_max = VALUE_STACK_MAX, .nodes_max = RESPONSE_BYTES_MAX};
+    .bytes_max = LARGE_TEXT_BYTES_MAX, .depth_max = VALUE_STACK_MAX, .nodes_max = UINT32_MAX};
 
 /* Without its parameters. */
 static struct bytes bare(struct bytes type)
@@ -114,7 +116,7 @@ bool content_decode(struct bytes body, struct bytes type, struct buffer *out,
 
 void content_raw(struct bytes body, struct buffer *value_out)
 {
-    struct buffer binary = {.limit = 0}, json = {.limit = 0};
+    struct buffer binary = {.limit = LARGE_BUFFER_BYTES_MAX}, json = {.limit = LARGE_BUFFER_BYTES_MAX};
     pack_binary(&binary, body);
     json_write(buffer_bytes(&binary), JSON_COMPACT, &json); /* "base64" */
     if (binary.is_failed || json.is_failed)
@@ -128,7 +130,7 @@ void content_raw(struct bytes body, struct buffer *value_out)
 enum pawl_error content_read(struct bytes body, struct bytes type, struct buffer *value_out,
                              struct pawl_diag *diag)
 {
-    struct buffer text = {0};
+    struct buffer text = {.limit = LARGE_BUFFER_BYTES_MAX};
     struct pawl_diag cause = {};
     enum pawl_error error = PAWL_OK;
     const bool is_json = content_is_json(type);
@@ -136,7 +138,7 @@ enum pawl_error content_read(struct bytes body, struct bytes type, struct buffer
     if (body.size == 0)
         pack_null(value_out);
     else if (is_decoded && is_json)
-        error = json_read(buffer_bytes(&text), &response_limits, value_out, diag);
+        error = json_read_large(buffer_bytes(&text), &response_limits, false, value_out, diag);
     else if (is_decoded)
         pack_string(value_out, buffer_bytes(&text));
     else if (is_json || (is_text(type) && charset_of_type(type).size > 0))
@@ -171,7 +173,7 @@ enum pawl_error content_read_exact(struct bytes body, struct bytes type, struct 
     if (body.size == 0 || !(is_json || is_text(type) || is_other_text(type)))
         return content_read(body, type, value_out, diag);
 
-    struct buffer text = {0};
+    struct buffer text = {.limit = LARGE_BUFFER_BYTES_MAX};
     enum pawl_error error = PAWL_OK;
     struct pawl_diag cause = {};
     const bool is_decoded = content_decode(body, type, &text, &cause);
@@ -190,7 +192,7 @@ enum pawl_error content_read_exact(struct bytes body, struct bytes type, struct 
 enum pawl_error content_read_xml(struct bytes body, struct bytes type, struct xml_options options,
                                  struct buffer *value_out, struct pawl_diag *diag)
 {
-    struct buffer text = {0};
+    struct buffer text = {.limit = LARGE_BUFFER_BYTES_MAX};
     enum pawl_error error = PAWL_E_INVALID;
     options.is_utf8 = true; /* iconv knows more encodings than the parser */
 

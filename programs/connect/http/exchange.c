@@ -519,9 +519,9 @@ static enum pawl_error trouble_tell(const struct exchange *exchange, CURLcode co
                            place, exchange->blocked);
     if (exchange->is_too_large)
         return call_refuse(call, "runtime",
-                           "%s %s answers with more than %d KiB of headers, or %d MiB of content; "
+                           "%s %s answers with more than %d KiB of headers, or %zu MiB of content; "
                            "larger content needs 'output: file'",
-                           method, place, HEADERS_BYTES_MAX >> 10, RESPONSE_BYTES_MAX >> 20);
+                           method, place, HEADERS_BYTES_MAX >> 10, exchange->body.limit >> 20);
     /* libcurl has the same codes for a response that is not HTTP. */
     if ((code == CURLE_URL_MALFORMAT || code == CURLE_UNSUPPORTED_PROTOCOL) && !exchange->is_sent)
         return call_refuse(call, "configuration", "%s is no URI that can be asked", place);
@@ -694,8 +694,9 @@ bool exchange_can_connect(struct call *call, const struct outage_place *place)
 static enum pawl_error ask_one(struct call *call, const struct request *request,
                                struct answer *answer_out, char **location_out)
 {
-    struct exchange exchange = {
-        .call = call, .request = request, .body = {.limit = RESPONSE_BYTES_MAX}};
+    const size_t bytes_max =
+        request->response_bytes_max > 0 ? request->response_bytes_max : RESPONSE_BYTES_MAX;
+    struct exchange exchange = {.call = call, .request = request, .body = {.limit = bytes_max}};
     if (!url_parse(&call->arena, NULL, request->uri, &exchange.url))
         return trouble_tell(&exchange, CURLE_URL_MALFORMAT);
     if (request->download != NULL)

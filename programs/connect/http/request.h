@@ -62,6 +62,7 @@ struct request {
     bool is_uninterruptible;   /* it runs to its end even if the step is cancelled */
     struct download *download; /* takes the body of a successful response, or NULL */
     uint64_t timeout_ms;       /* 0: the default of exchange.h */
+    size_t response_bytes_max; /* 0: RESPONSE_BYTES_MAX */
     /* Optional. Returns true if it has taken the next chunk of the body, which is then not kept. */
     bool (*chunk_take)(void *user_data, const struct answer *answer, struct bytes chunk);
     /* Optional. Sees the body received so far, and returns true to end the response there. */

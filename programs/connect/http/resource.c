@@ -3,6 +3,8 @@
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/authenticate.h"
 
+enum { DOCUMENT_BYTES_MAX = 10 << 20 };
+
 enum pawl_error resource_read(struct call *call, struct bytes resource, struct request *request_out,
                               struct bytes *authentication_out)
 {
@@ -15,6 +17,7 @@ enum pawl_error resource_read(struct call *call, struct bytes resource, struct r
     if (arguments.data == NULL)
         return PAWL_E_NO_MEMORY;
     TRY(request_read(call, arguments, request_out, authentication_out));
+    request_out->response_bytes_max = DOCUMENT_BYTES_MAX;
     return request_path_check(call, request_out);
 }
 

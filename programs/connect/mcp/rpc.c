@@ -4,6 +4,7 @@
 #include "programs/connect/call/values.h"
 #include "programs/connect/http/content.h"
 #include "proto/text/json.h"
+#include "proto/text/json_large.h"
 #include "proto/value/counted.h"
 
 struct bytes rpc_text(struct call *call, const struct rpc *rpc)
@@ -43,7 +44,7 @@ enum pawl_error rpc_receive(const struct session *session, struct bytes text, ui
     struct call *call = session->call;
     struct pawl_diag diag = {0};
     struct buffer message = {0};
-    const enum pawl_error error = json_read(text, &response_limits, &message, &diag);
+    const enum pawl_error error = json_read_large(text, &response_limits, false, &message, &diag);
     *kind_out = error == PAWL_OK ? rpc_classify(buffer_bytes(&message), awaited_id) : RPC_IGNORED;
     if (*kind_out == RPC_IGNORED)
         buffer_done(&message);

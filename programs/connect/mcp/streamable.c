@@ -7,6 +7,7 @@
 #include "programs/connect/stream/event_stream.h"
 #include "proto/text/base64.h"
 #include "proto/text/json.h"
+#include "proto/text/json_large.h"
 
 enum { CLOSE_MS = 2000 };
 
@@ -115,7 +116,7 @@ static bool has_response(void *user, const struct answer *answer, struct bytes b
         return false;
     while (!is_found && event_stream_next(&watch->stream, body, &data)) {
         struct buffer message = {0};
-        const enum rpc_kind kind = json_read(data, &response_limits, &message, NULL) == PAWL_OK
+        const enum rpc_kind kind = json_read_large(data, &response_limits, false, &message, NULL) == PAWL_OK
                                        ? rpc_classify(buffer_bytes(&message), watch->id)
                                        : RPC_RESPONSE; /* events_read reports it */
         is_found = kind == RPC_RESPONSE || kind == RPC_REQUEST;

@@ -6,8 +6,10 @@
 
 #include "programs/kafka/formats/octets.h"
 #include "proto/base/utf8.h"
+#include "proto/large/lift.h"
 #include "proto/value/value_builder.h"
 
+enum { EXPANSION_MAX = 64 };
 enum { DECIMAL_BYTES_MAX = 416 }; /* 1,000 digits, the highest precision of PostgreSQL */
 
 /* The builder bounds the depth and the number of values, also of those that take no input. */
@@ -256,11 +258,16 @@ const struct avro_type *avro_branch(const struct avro_type *type, struct bytes e
 enum pawl_error avro_decode(const struct avro_type *type, struct bytes encoded,
                             const char *type_field, struct buffer *out, struct pawl_diag *diag)
 {
+    /* A few bytes can stand for any number of nulls, so the limit grows with the record. */
+    const size_t bytes_max = VALUE_BYTES_MAX + EXPANSION_MAX * encoded.size;
+    struct value_limits limits = value_limits_large;
+    limits.bytes_max = bytes_max < limits.bytes_max ? bytes_max : limits.bytes_max;
+
     struct decoder decoder;
     decoder.rest = encoded;
     decoder.type_field = type_field;
     decoder.failed_field = BYTES_LITERAL("");
-    value_builder_init(&decoder.builder, out, NULL, NULL);
+    value_builder_init(&decoder.builder, out, NULL, &limits);
     enum pawl_error error = datum_decode(&decoder, type);
     if (error == PAWL_OK)
         error = value_builder_check(&decoder.builder, 0);

@@ -4,6 +4,7 @@
 #include "programs/kafka/formats/avro_decode.h"
 #include "programs/kafka/formats/octets.h"
 #include "proto/base/utf8.h"
+#include "proto/large/lift.h"
 
 enum { PREFIX_BYTES = 5 };
 
@@ -23,7 +24,7 @@ static enum pawl_error json_decode(const char *what, struct bytes text, struct b
                                    struct buffer *rounded_out, struct pawl_diag *diag)
 {
     struct pawl_diag cause = {0};
-    const enum pawl_error error = numbers_json_read(text, NULL, out, rounded_out, &cause);
+    const enum pawl_error error = numbers_json_read(text, &value_limits_large, out, rounded_out, &cause);
     if (error == PAWL_OK)
         return PAWL_OK;
     return diag_fail(diag, error, "the %s cannot be read as JSON: %s (line %d, column %d)", what,

@@ -129,7 +129,7 @@ static enum pawl_error rules_apply(const struct in_topic *topic, struct decoded 
                                    struct pawl_diag *diag)
 {
     static const struct record_parts all = {true, true, true, true};
-    struct rule_run run = {.input = &decoded->input, .scratch = scratch, .fuel = HEAVY_FUEL};
+    struct rule_run run = rule_run_of(&decoded->input, scratch);
     for (size_t i = 0; i < topic->rule_count; i++) {
         const struct rule_formats *formats = &topic->formats[i];
         bool is_match;

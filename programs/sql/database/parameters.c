@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "proto/large/lift.h"
 #include "proto/text/json.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/time/timestamp.h"
@@ -156,7 +157,7 @@ bool parameter_encode(const struct statement *statement, size_t index, enum para
                       struct arena *arena, struct bytes *encoded_out, struct failure *failure)
 {
     const struct bytes value = statement->parameters[index].value;
-    struct buffer text = {0};
+    struct buffer text = {.limit = LARGE_BUFFER_BYTES_MAX};
     *encoded_out = bytes_of(NULL, 0);
     if (value_kind_of(value) == VALUE_NULL)
         return true;

@@ -8,8 +8,10 @@
 #include "programs/sql/database/times.h"
 #include "proto/base/limits.h"
 #include "proto/base/utf8.h"
+#include "proto/large/lift.h"
 #include "proto/text/base64.h"
 #include "proto/text/json.h"
+#include "proto/text/json_large.h"
 
 enum { NUMBER_BYTES = 400 };
 
@@ -113,7 +115,7 @@ bool json_fits_floats(struct bytes json)
 /* A number that would lose digits becomes a string, as a decimal column does. */
 static bool json_pack(const struct cell *cell, struct buffer *out, struct failure *failure)
 {
-    struct buffer json = {0};
+    struct buffer json = {.limit = LARGE_BUFFER_BYTES_MAX};
     struct pawl_diag diag = {0};
     for (struct bytes rest = cell->text; rest.size > 0;) {
         bool is_number;
@@ -125,7 +127,9 @@ static bool json_pack(const struct cell *cell, struct buffer *out, struct failur
         rest = bytes_of(rest.data + token.size, rest.size - token.size);
     }
     const enum pawl_error error =
-        json.is_failed ? PAWL_E_NO_MEMORY : json_read(buffer_bytes(&json), NULL, out, &diag);
+        json.is_failed
+            ? PAWL_E_NO_MEMORY
+            : json_read_large(buffer_bytes(&json), &value_limits_large, false, out, &diag);
     buffer_done(&json);
     if (error == PAWL_E_NO_MEMORY)
         return failure_no_memory(failure);
@@ -212,6 +216,7 @@ bool row_append(struct batch *batch, struct statement *statement, const struct c
 {
     const size_t bytes_max = batch->bytes_max > 0 ? batch->bytes_max : VALUE_BYTES_MAX;
     struct buffer *rows = &statement->rows;
+    rows->limit = LARGE_BUFFER_BYTES_MAX;
     if (statement->returned == 0 && !names_check(cells, count, failure))
         return false;
     const size_t before = rows->size;

@@ -259,7 +259,7 @@ static uint32_t round_run(struct outbox *outbox, struct arena *arena)
 static void *rounds_run(void *self)
 {
     struct outbox *outbox = self;
-    struct arena arena = {0};
+    struct arena arena = {.limit = 8 * LARGE_VALUE_BYTES_MAX}; /* a window, also as base64 */
     while (outbox->stopped_at_ms == 0) {
         lineage_update(outbox);
         const uint32_t wait_ms = round_run(outbox, &arena);

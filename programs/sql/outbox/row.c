@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "programs/common/rules/numbers.h"
-#include "proto/base/limits.h"
+#include "proto/large/lift.h"
 
 static const struct rule_source source = {
     .noun = "row",
@@ -68,7 +68,7 @@ static enum pawl_error request_make(struct row *row, const struct topic_rules *r
         return diag_fail(diag, PAWL_E_INVALID, "the topic is not valid UTF-8");
     if (row->payload.data == NULL)
         return diag_fail(diag, PAWL_E_LIMIT, "the payload exceeds %zu bytes",
-                         (size_t)VALUE_BYTES_MAX);
+                         LARGE_VALUE_BYTES_MAX);
     id128_format(id, row->request.id);
     struct buffer data = {0}, rounded = {0}, description = {0};
     pack_map(&description, 3);
@@ -77,7 +77,7 @@ static enum pawl_error request_make(struct row *row, const struct topic_rules *r
     pack_pair_string(&description, "resource", bytes_string(strchr(rules->resource, '.') + 1));
     enum pawl_error error = description.is_failed
                                 ? PAWL_E_NO_MEMORY
-                                : numbers_json_read(row->payload, NULL, &data, &rounded, diag);
+                                : numbers_json_read(row->payload, &value_limits_large, &data, &rounded, diag);
     const struct rule_input input = {.rule_count = 1,
                                      .scope = {rules->resource},
                                      .data = buffer_bytes(&data),

@@ -145,7 +145,7 @@ static bool query_run(struct table *table, struct statement *statement, bool beg
     struct batch batch = {.begins = begins,
                           .statements = &statement,
                           .count = 1,
-                          .bytes_max = (size_t)3 * WINDOW_BYTES};
+                          .bytes_max = 3 * (WINDOW_BYTES + LARGE_VALUE_BYTES_MAX)};
     *rows_out = (struct value_cursor){0};
     if (statement == NULL)
         return false;
@@ -257,7 +257,7 @@ static bool window_measure(struct table *table, int64_t *last_out, int64_t *coun
         return false;
     for (int64_t bytes = 0; bytes < WINDOW_BYTES && row_next(&rows, &row); ++*count_out) {
         const int64_t size = number_of(row, "size");
-        bytes += size <= (int64_t)VALUE_BYTES_MAX ? size : 0;
+        bytes += size <= (int64_t)LARGE_VALUE_BYTES_MAX ? size : 0;
         *last_out = number_of(row, "seq");
     }
     return true;
@@ -265,7 +265,7 @@ static bool window_measure(struct table *table, int64_t *last_out, int64_t *coun
 
 bool table_read(struct table *table, struct row **rows_out, size_t *count_out)
 {
-    int64_t bounds[] = {VALUE_BYTES_MAX, 0, 0};
+    int64_t bounds[] = {LARGE_VALUE_BYTES_MAX, 0, 0};
     struct value_cursor rows;
     *count_out = 0;
     if (!window_measure(table, &bounds[1], &bounds[2]) ||

@@ -7,6 +7,7 @@
 #include "programs/sql/steps/business.h"
 #include "programs/sql/steps/keys.h"
 #include "proto/base/failpoint.h"
+#include "proto/large/lift.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
 
@@ -36,9 +37,8 @@ bool transaction_execute(struct transaction *transaction, struct statement *stat
     struct batch batch = {.begins = !transaction->connection->is_in_transaction,
                           .is_read_only = transaction->is_read_only,
                           .statements = list,
-                          .count = first + count};
-    if (transaction->output_filter.size > 0)
-        batch.bytes_max = UNREDUCED_BYTES_MAX;
+                          .count = first + count,
+                          .bytes_max = UNREDUCED_BYTES_MAX};
     if (first > 0)
         list[0] = keyed_init(&claim, sql_of(transaction)->claim, transaction->row, NULL);
     for (size_t i = 0; i < count; i++)
@@ -154,12 +154,13 @@ static bool result_fit(struct transaction *transaction, struct buffer *result)
 {
     struct failure *failure = &transaction->failure;
     struct pawl_diag diag = {0};
-    enum pawl_error error =
-        result->is_failed ? PAWL_E_NO_MEMORY : value_check(buffer_bytes(result), NULL, &diag);
+    enum pawl_error error = result->is_failed
+                                ? PAWL_E_NO_MEMORY
+                                : value_check(buffer_bytes(result), &value_limits_large, &diag);
     if (transaction->is_sensitive && (error == PAWL_OK || error == PAWL_E_LIMIT))
         error = reduction_apply_sensitive(transaction->output_filter, transaction->is_compensation,
                                           result, &diag);
-    else if (error == PAWL_E_LIMIT)
+    else if (error == PAWL_OK || error == PAWL_E_LIMIT)
         error = reduction_apply(transaction->output_filter, result, &diag);
     if (error == PAWL_E_EXPRESSION && transaction->is_sensitive)
         return failure_set(failure, FAILURE_EXPRESSION, "'output.as' has failed on the result");
@@ -221,7 +222,7 @@ static bool stored_check(const struct buffer *stored, struct failure *failure)
 /* The stored result is not reduced, because a step with another filter can find it. */
 static bool commit(struct transaction *transaction, struct buffer *result)
 {
-    struct buffer stored = {0};
+    struct buffer stored = {.limit = LARGE_BUFFER_BYTES_MAX};
     if (result->is_failed)
         return failure_no_memory(&transaction->failure);
     record_pack(buffer_bytes(result), transaction->digest, transaction->work, transaction->owner,

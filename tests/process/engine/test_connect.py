@@ -263,7 +263,7 @@ def case_hostile(test):
     def huge(asked, handler):
         handler.send_response(200)
         handler.end_headers()
-        for _ in range(1 << 10):
+        for _ in range(1 << 11):
             handler.wfile.write(b'x' * (1 << 16))
 
     left = threading.Event()
@@ -292,7 +292,7 @@ def case_hostile(test):
                            200, {'Content-Type': 'application/json'}, '{"a": ')})
     at = shop.stub.at
     large = shop.error([{'get': _get(at('/huge'))}])
-    test.check('an answer has an end', '10 MiB of content' in large['detail'], large)
+    test.check('an answer has an end', '64 MiB of content' in large['detail'], large)
     late = shop.error_in_the_middle(_get(at('/endless')), lambda: shop.stub.of('/endless'))
     test.check('and a time', late['type'].endswith('timeout'), late)
     wait_until('its request to end with the step', left.is_set)

@@ -35,7 +35,7 @@ def in_turn(*answers):
 def case_an_accepted_write_shows_its_answer_without_secrets(test):
     shop = Shop(test, {
         '/garbled': lambda asked: (201, JSON, f'order 17 for {asked.headers["x-key"]}'),
-        '/large': in_turn((200, JSON, 'order 18' + ' ' * (11 << 20)))},
+        '/large': in_turn((200, JSON, 'order 18' + ' ' * (64 << 20)))},
         environment={'PAWL_SECRET_KEY': 'swordfish'})
 
     for path, answer in (('/garbled', '201, and answered: order 17 for ***'),

@@ -1,4 +1,4 @@
-"""Responses and OpenAPI documents that are larger than the result of a step may be."""
+"""Responses and OpenAPI documents that are larger than an expression can read."""
 import json
 import threading
 
@@ -25,7 +25,8 @@ def case_a_response_of_8_mib_is_reduced_by_output_as(test):
                 'a "text"': '${ .[0] } ${ .[0].state }\\(${ null }'}
     assert shop.result(call('/large', template)) == shop.result(call('/small', template))
     assert shop.error(call('/large', '.id'))['type'].endswith('expression')
-    assert "reads only '.'" in shop.error(call('/large', '[$input, length]'))['detail']
+    assert shop.result(call('/large', '[$input, length]')) == [{}, len(records)]
+    assert shop.result(call('/large', '{ all: . }')) == {'all': records}
 
 
 @pytest.mark.shared

@@ -276,7 +276,7 @@ if name == 'ping':
 elif name == 'crash':
     sys.exit('no access with ' + os.environ['KEY'])
 elif name == 'flood':
-    print('x' * (11 << 20), end='', flush=True)
+    print('x' * (65 << 20), end='', flush=True)
 else:
     child = subprocess.Popen(['sleep', '60'])
     with open(name, 'w') as file:
@@ -306,7 +306,7 @@ def case_scripted_responses_over_stdio(test):
     for task, expected, why in (
             (call('crash'), 'communication', 'exited without a response: no access with ***'),
             ({**call('crash'), **ONCE}, 'outcome-unknown', 'exited'),
-            (call('flood'), 'runtime', 'more than 10 MiB'),
+            (call('flood'), 'runtime', 'more than 64 MiB'),
             (call(test.path('late'), timeout='PT0.1S'), 'timeout', 'in time'),
             (tool(over_stdio('echo hi'), 'a'), 'configuration', "under 'arguments'"),
             (tool(over_stdio('true', environment={'A=': 'b'}), 'a'), 'configuration', "'A='")):

@@ -51,10 +51,9 @@ def case_every_kind_of_step_reduces_a_large_result(test):
     for task in (read, {'run': {'shell': {'command': f'yes | head -c {len(text)}'}}}):
         assert shop.result(only({**task, **count})) == len(text)
 
-    for task, kind in ((fetch, 'runtime'), (read, 'validation')):
-        error = shop.error(only(task))
-        assert error['type'].endswith(kind) and "'store'" in error['detail'], error
-    assert shop.error(only({**fetch, 'output': {'as': '[.]'}}))['type'].endswith('expression')
+    assert shop.result(only(fetch)) == shop.result(only(read)) == text
+    assert shop.result(only({**fetch, 'output': {'as': '[.]'}})) == [text]
+    assert shop.error(only({**fetch, 'output': {'as': '.a'}}))['type'].endswith('expression')
 
     # A user's own worker can serve such a type, and gets only its arguments.
     test.spawn('worker', test.words('run', '--type', 'api.own', '--', 'cat'))
@@ -77,7 +76,7 @@ def case_a_migration_gives_a_step_the_new_filter(test, kind, state):
         test.pawl_ok('def', 'deploy', test.write('fetch.json',
                                                  json.dumps({'document': head, 'do': tasks})))
 
-    deploy('1.0.0', '[.]')
+    deploy('1.0.0', '.a')
     test.pawl_ok('wf', 'start', 'fetch', '--id', 'one')
     if state != 'waiting':
         test.spawn('connector', connect)
@@ -273,7 +272,7 @@ def case_a_response_is_decoded_whatever_its_content_encoding(test):
 
     for coding, body, cause in (('compress', text, 'Content-Encoding'),
                                 ('zstd', text, 'Content-Encoding'),
-                                ('gzip', gzip.compress(bytes(11 << 20)), '10 MiB')):
+                                ('gzip', gzip.compress(bytes(65 << 20)), '64 MiB')):
         service.answers['/'] = raw(body, 'text/plain', {'Content-Encoding': coding})
         assert cause in shop.error(post)['detail']
 

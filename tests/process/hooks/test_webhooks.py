@@ -411,11 +411,15 @@ def test_a_raised_limit_admits_the_largest_push(test):
     start = {'definition': 'echo', 'workflowId': '${ .after }',
              'input': '${ [.ref, .repository.name, (.commits | length), .head_commit.id] }'}
     hooks = serve(test, [rule('/push', start=start, maxBodySize='25MiB', **{'if': '.ref'}),
-                         rule('/small')], *PATIENT).start()
+                         rule('/small'),
+                         rule('/whole', start={'definition': 'echo', 'workflowId': 'whole'},
+                              maxBodySize='25MiB')], *PATIENT).start()
     body = json.dumps({'ref': 'main', 'commits': [{'added': ['f' * 46] * 500}] * 1000, 'after': 'a',
                        'repository': {'name': 'r'}, 'head_commit': {'id': 'h'}}).ljust(25 * MIB)
     assert hooks.post('/push', body, TOKEN) == 200, hooks.log()
     assert result(test, 'a') == ['main', 'r', 1000, 'h']
+    assert hooks.post('/whole', body, TOKEN) == 200, hooks.log()
+    assert result(test, 'whole') == json.loads(body)
     assert hooks.post('/push', body + ' ', TOKEN) == hooks.post('/small', body, TOKEN) == 413
     with ThreadPoolExecutor(8) as senders:  # more than the memory admits
         statuses = list(senders.map(hooks.post, ['/push'] * 8, [body.encode()] * 8))

@@ -30,7 +30,7 @@ ASKING = {
     'def stats': ('hold', 'read'), 'node maintain': ('n1', 'admin'),
     'def ls': ('', 'read'), 'def show': ('hold', 'read'), 'wf start': ('hold', 'start'),
     'wf show': ('kept', 'read'), 'wf result': ('kept --timeout 5s', 'read'), 'wf ls': ('', 'read'),
-    'wf follow': ('kept --timeout 5s', 'read'),
+    'wf follow': ('kept --timeout 5s', 'read'), 'wf value': (f'kept {"0" * 64}', 'read'),
     'wf history': ('kept', 'read'), 'wf why': ('kept', 'read'),
     'events': ('', 'read'), 'archive': ('{directory}/stolen-runs --older-than 1s', 'read'),
     'wf cancel': ('kept --by id', 'control'), 'wf terminate': ('kept --by id', 'control'),

@@ -143,14 +143,14 @@ def check_late_commits(shop):
 
 def check_rejections(shop):
     shop.insert(('open', {'id': 'r'}), ('open', {'id': 'r'}), ('typo', {}), ('open', {}),
-                ('once', '[' * 25 + '"x"' + ']' * 25), ('once', {'x': 'x' * 2 ** 20}),
+                ('once', '[' * 25 + '"x"' + ']' * 25), ('news', {'x': 'x' * 2 ** 20}),
                 ('hasty', {'id': 'nobody'}), ('each', [1, 2]), *items('r', 2))
     shop.server.query("insert into pawl_outbox (id, topic, payload) values (%s, 'once', '{}')",
                       str(uuid.UUID(int=0)))
     shop.settle()
     assert shop.output('r') == {'items': [0, 1]}
     expected = ('EXISTS: ', "no rule matches this row of the topic 'typo'", "for 'workflowId'",
-                'EXPRESSION: ', 'the payload exceeds', 'NOT_FOUND: ', 'several outputs',
+                'EXPRESSION: ', 'LIMIT: ', 'NOT_FOUND: ', 'several outputs',
                 'must be a UUID')
     for error, text in zip(shop.errors(), expected, strict=True):
         assert text in error
@@ -238,9 +238,12 @@ def check_window(shop):
 
     count = 20 if shop.server.dialect == 'postgresql' else 1  # too many for one result
     shop.insert(*(('typo', json.dumps('\n' * 9 + 'x' * (size - 20)))
-                  for size in [2 ** 20] * count + [2 ** 20 + 1]))
+                  for size in [2 ** 20] * count))
+    large = {'id': 'large', 'text': 'x' * 3_000_000}
+    shop.insert(('once', large))
     shop.settle()
-    assert [error.split(':')[0] for error in shop.errors()] == ['NOT_FOUND'] * count + ['LIMIT']
+    assert [error.split(':')[0] for error in shop.errors()] == ['NOT_FOUND'] * count
+    assert shop.output('large') == {'got': large}
     shop.server.query('delete from pawl_outbox')
 
 

@@ -78,7 +78,9 @@ def case_a_large_result_is_reduced_before_the_commit(test, dialect):
         return {**task, 'output': {'as': f'.results[-1].rows | {program}'}}
 
     assert service.result(reduced(sql_task(report(server, 7000), readOnly=True), 'length')) == 7000
-    assert service.error(reduced(write, '.'), {'k': 1})['title'] == 'Result too large'
+    rows = service.result(sql_task(report(server, 7000), readOnly=True))['results'][0]['rows']
+    assert [row['n'] for row in rows] == list(range(1, 7001))
+    assert service.error(reduced(write, '.a'), {'k': 1})['title'] == 'Result too large'
     assert len(server.query('select * from items')) == 2
 
     assert service.result(reduced(write, 'length'), {'k': 1}) == 7000

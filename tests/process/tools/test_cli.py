@@ -220,9 +220,9 @@ def case_definitions_and_workflows(test):
     test.check('comes back whole',
                len(test.pawl_ok('-o', 'json', 'wf', 'result',
                                 'large').json['got']['text']) == 900000)
-    too_large = test.write('too-large.json', json.dumps({'text': 'x' * 2000000}))
+    too_large = test.write('too-large.json', json.dumps({'text': 'x' * (64 << 20)}))
     _expect(test, 'one that is too large', 2, ['wf', 'start', 'give', '-i', f'@{too_large}'], '',
-            r'more than 1048576 bytes')
+            r'more than 67108864 bytes')
     _expect(test, 'another namespace is another world', 3, ['-n', 'other', 'wf', 'show', 'one'])
 
 

@@ -111,6 +111,11 @@ def _definitions_and_workflows(story):
     story('top --every 100ms', r'payment.charge +3 ')
     story('wf skip one --result true', 'completed')
     story('wf result one', 'true')
+    story('wf start hold --id large -i -', stdin=json.dumps({'text': 'x' * (1 << 20)}))
+    value = re.search(r' ID (\w+)>', story('wf show large', 'string of 1,048,576 ').out)[1]
+    story(f'wf value large {value}', '^"xxx')
+    story('wf terminate large')
+    story('wf delete large')
     story('wf follow one -o json', '"status":"completed"')
     story('wf show one', 'completed')
     story('wf history one', 'workflow-completed')
