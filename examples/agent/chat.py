@@ -29,7 +29,7 @@ from recorded import MODEL_STEP, RecordedModel, RecordedTools
 from tools import tools
 
 TURNS_PER_RUN = 20  # A new run starts with an empty history, which keeps replays short.
-MEMORY_BYTES_MAX = 100_000  # The model forgets older turns. An input can have 1 MiB.
+MEMORY_BYTES_MAX = 100_000  # The model forgets older turns.
 APOLOGY = "Sorry, I cannot answer that."
 
 # The client reads OPENAI_BASE_URL and OPENAI_API_KEY. It leaves retries to the step.

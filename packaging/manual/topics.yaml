@@ -164,7 +164,7 @@ guides/definitions.html:
   read-the-workflow-id-the-time-and-settings: Get the execution's own ID, name or start time inside
     a task; the context object; today's date; environment variables and configuration per
     environment; constants and settings that differ between dev, test and prod
-  pass-large-data-by-reference: The payload is too big; the data size limit is exceeded; hand many
+  large-values: The payload is too big; the data size limit is exceeded; hand many
     megabytes, blobs or data sets to the next task; external payload storage; the claim check
     pattern; a task returns a very large result or response; how much data a workflow can carry
   top: Create a new workflow step by step; model a process in YAML or JSON

@@ -28,7 +28,8 @@ static const struct limit {
     const char *text;
 } limits[] = {
     {HEADING, 0, "Data"},
-    {BYTES, VALUE_BYTES_MAX, "One value (an input, an output or `$context`), as MessagePack"},
+    {BYTES, LARGE_VALUE_BYTES_MAX, "An input or an output, as MessagePack"},
+    {BYTES, VALUE_BYTES_MAX, "A value that an expression can read in full, or compute"},
     {COUNT, VALUE_DEPTH_MAX, "Nesting depth of a value"},
     {BYTES, TEXT_BYTES_MAX, "One JSON or YAML document"},
     {COUNT, TEXT_ANCHORS_MAX, "YAML anchors in one document"},
@@ -243,10 +244,9 @@ static void test_reference_limits_page_is_current(void **state)
     page_open(&page,
               "# Size limits\n\n"
               "Exceeding a limit rejects the request with `LIMIT`, fails the task or raises an "
-              "incident. Other work\ncontinues. Store larger data elsewhere and pass a reference."
-              "\n\n"
-              "For example, a document of 2 MiB cannot be the input of a workflow. Upload it as a\n"
-              "[file](../guides/files.md), and start the workflow with its reference.\n\n"
+              "incident. Other work\ncontinues. Keep data that exceeds the limit of a\n"
+              "[large value](../guides/definitions.md#large-values) in a "
+              "[file](../guides/files.md).\n\n"
               "These limits are fixed. For configurable ones, see [rate limits]"
               "(../guides/rate-limits.md) and\n[quotas](../guides/rate-limits.md#quotas). "
               "This page is generated from `proto/base/limits.h` by\n"

@@ -226,12 +226,12 @@ def nested(depth, inner, wrap):
     return inner
 
 
-@probe('One value (an input, an output or `$context`), as MessagePack')
+@probe('An input or an output, as MessagePack')
 def input_bytes(shop, size):
     return is_taken(shop.start(input='x' * (size - 5)))
 
 
-@probe('One value (an input, an output or `$context`), as MessagePack')
+@probe('A value that an expression can read in full, or compute')
 def context_bytes(shop, size):
     return shop.completes(shop.deploy(SET | {'export': {'as': f'"x" * {size - 5}'}}))
 
@@ -565,7 +565,7 @@ def stored_lists(shop, count):
     return shop.reads('pawl.file.read', 'a.json', content, format='json', store='.[]')
 
 
-@stated('connector-steps.md', 'a result can have 10 MiB', 10 << 20)
+@stated('connector-steps.md', 'a result can have 64 MiB', 64 << 20, marks=SLOW)
 def response_bytes(shop, size):
     stub = shop.serve({'*': lambda _: (200, {'Content-Type': 'text/plain'}, 'x' * size)})
     shop.connect('http')
@@ -648,11 +648,6 @@ def model_text_bytes(shop, size):
 @stated('mappings.md', '`maxBodySize` beside `verify` allows up to 32 MiB', 32 << 20)
 def webhook_bytes(shop, size):
     return shop.delivers(b'{}'.ljust(size))
-
-
-@stated('mappings.md', 'the rule must select at most 1 MiB', 1 << 20, slack=256)
-def selected_bytes(shop, size):
-    return shop.delivers(json.dumps('x' * (size - 5)))
 
 
 @stated('mcp.md', 'A result has at most 32 KiB', 32 << 10, slack=512)

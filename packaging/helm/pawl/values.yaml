@@ -48,7 +48,7 @@ gateway:
     className: ''
     tlsSecret: ''
     annotations:
-      nginx.ingress.kubernetes.io/proxy-body-size: 8m # with files, this becomes maxFileSize
+      nginx.ingress.kubernetes.io/proxy-body-size: 100m # a larger maxFileSize raises this
       nginx.ingress.kubernetes.io/proxy-read-timeout: '360'
   resources: { requests: { cpu: 100m, memory: 128Mi } }
 

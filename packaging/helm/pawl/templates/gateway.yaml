@@ -79,12 +79,12 @@ spec:
 ---
 {{ include "pawl.disruptionBudget" $this }}
 {{- if $gateway.ingress.enabled }}
-{{- /* The default limit suits the API, but not an upload. */}}
+{{- /* The default limit suits large values, but not every file. */}}
 {{- $annotations := $gateway.ingress.annotations | default dict }}
 {{- $limit := "nginx.ingress.kubernetes.io/proxy-body-size" }}
-{{- if and (include "pawl.fileStore" .) (eq (get $annotations $limit) "8m") }}
+{{- if and (include "pawl.fileStore" .) (eq (get $annotations $limit) "100m") }}
 {{- $bytes := include "pawl.bytes" (.Values.files.maxFileSize | default "100MiB") | int64 }}
-{{- $_ := set $annotations $limit (print (max 8 (div (add $bytes 1048575) 1048576)) "m") }}
+{{- $_ := set $annotations $limit (print (max 100 (div (add $bytes 1048575) 1048576)) "m") }}
 {{- end }}
 {{- /*
 Everything but /metrics, because an Ingress cannot exclude a path. ingress-nginx accepts a dot only
