@@ -102,7 +102,7 @@ static struct bytes names_adapt(const struct arguments *arguments, bool is_stand
 
 enum exit_code with_archived_run(const struct arguments *arguments,
                                  enum exit_code (*print)(const struct arguments *arguments,
-                                               const struct archived_run *run))
+                                                         const struct archived_run *run))
 {
     const char *space = arguments->values[OPTION_NAMESPACE];
     struct lookup lookup = {.arguments = arguments,

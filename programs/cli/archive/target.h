@@ -13,6 +13,6 @@ struct archived_run {
 /* A whole command: finds the run in the directory of --archive, and prints it. */
 enum exit_code with_archived_run(const struct arguments *arguments,
                                  enum exit_code (*print)(const struct arguments *arguments,
-                                               const struct archived_run *run));
+                                                         const struct archived_run *run));
 
 #endif

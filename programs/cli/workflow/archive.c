@@ -265,8 +265,7 @@ static bool line_has_room(struct hand *hand, const char *run, uint64_t bytes)
     return false;
 }
 
-static enum pawl_error member_put(struct hand *hand, const char *run, const char *id,
-                                  size_t *count)
+static enum pawl_error member_put(struct hand *hand, const char *run, const char *id, size_t *count)
 {
     struct pawl_answer *answer = NULL;
     const enum pawl_error error =

@@ -268,7 +268,8 @@ static void archived_rows_print(const struct arguments *arguments, const struct 
     buffer_done(&page);
 }
 
-static enum exit_code archived_print(const struct arguments *arguments, const struct archived_run *run)
+static enum exit_code archived_print(const struct arguments *arguments,
+                                     const struct archived_run *run)
 {
     if (run->is_truncated)
         fputs("the oldest events were no longer retained when the run was archived\n", stderr);

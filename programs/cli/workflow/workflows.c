@@ -230,7 +230,8 @@ static enum exit_code instance_show(struct session *session, const struct pawl_t
     return EXIT_OK;
 }
 
-static enum exit_code archived_print(const struct arguments *arguments, const struct archived_run *run)
+static enum exit_code archived_print(const struct arguments *arguments,
+                                     const struct archived_run *run)
 {
     if (wants_json(arguments))
         json_print(run->workflow);

@@ -1,4 +1,4 @@
-/* Reduces a result that is sensitive, or too large for the engine to read, with the task's `output.as`.
+/* Reduces a result that is sensitive or large with the task's `output.as`.
  * workflow/run/eval/output_filter.h describes the engine's side. */
 #ifndef PAWL_RESULTS_REDUCTION_H
 #define PAWL_RESULTS_REDUCTION_H

@@ -116,7 +116,8 @@ bool content_decode(struct bytes body, struct bytes type, struct buffer *out,
 
 void content_raw(struct bytes body, struct buffer *value_out)
 {
-    struct buffer binary = {.limit = LARGE_BUFFER_BYTES_MAX}, json = {.limit = LARGE_BUFFER_BYTES_MAX};
+    struct buffer binary = {.limit = LARGE_BUFFER_BYTES_MAX},
+                  json = {.limit = LARGE_BUFFER_BYTES_MAX};
     pack_binary(&binary, body);
     json_write(buffer_bytes(&binary), JSON_COMPACT, &json); /* "base64" */
     if (binary.is_failed || json.is_failed)

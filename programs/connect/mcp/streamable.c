@@ -116,9 +116,10 @@ static bool has_response(void *user, const struct answer *answer, struct bytes b
         return false;
     while (!is_found && event_stream_next(&watch->stream, body, &data)) {
         struct buffer message = {0};
-        const enum rpc_kind kind = json_read_large(data, &response_limits, false, &message, NULL) == PAWL_OK
-                                       ? rpc_classify(buffer_bytes(&message), watch->id)
-                                       : RPC_RESPONSE; /* events_read reports it */
+        const enum rpc_kind kind =
+            json_read_large(data, &response_limits, false, &message, NULL) == PAWL_OK
+                ? rpc_classify(buffer_bytes(&message), watch->id)
+                : RPC_RESPONSE; /* events_read reports it */
         is_found = kind == RPC_RESPONSE || kind == RPC_REQUEST;
         buffer_done(&message);
     }

@@ -24,7 +24,8 @@ static enum pawl_error json_decode(const char *what, struct bytes text, struct b
                                    struct buffer *rounded_out, struct pawl_diag *diag)
 {
     struct pawl_diag cause = {0};
-    const enum pawl_error error = numbers_json_read(text, &value_limits_large, out, rounded_out, &cause);
+    const enum pawl_error error =
+        numbers_json_read(text, &value_limits_large, out, rounded_out, &cause);
     if (error == PAWL_OK)
         return PAWL_OK;
     return diag_fail(diag, error, "the %s cannot be read as JSON: %s (line %d, column %d)", what,

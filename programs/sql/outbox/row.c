@@ -75,9 +75,10 @@ static enum pawl_error request_make(struct row *row, const struct topic_rules *r
     pack_pair_string(&description, "id", bytes_string(row->request.id));
     pack_pair_string(&description, "topic", row->topic);
     pack_pair_string(&description, "resource", bytes_string(strchr(rules->resource, '.') + 1));
-    enum pawl_error error = description.is_failed
-                                ? PAWL_E_NO_MEMORY
-                                : numbers_json_read(row->payload, &value_limits_large, &data, &rounded, diag);
+    enum pawl_error error =
+        description.is_failed
+            ? PAWL_E_NO_MEMORY
+            : numbers_json_read(row->payload, &value_limits_large, &data, &rounded, diag);
     const struct rule_input input = {.rule_count = 1,
                                      .scope = {rules->resource},
                                      .data = buffer_bytes(&data),

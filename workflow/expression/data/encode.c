@@ -25,7 +25,8 @@ static bool measure_add(struct measure *measure, size_t byte_count)
     measure->node_count++;
     /* A head is measured as the longest that there is, and takes at least one byte. */
     if (measure->node_count > work_output_max(measure->work) ||
-        measure->byte_count > work_output_max(measure->work) + measure->node_count * SCALAR_BYTES_MAX)
+        measure->byte_count >
+            work_output_max(measure->work) + measure->node_count * SCALAR_BYTES_MAX)
         return too_large(measure->work);
     return work_charge_elements(measure->work, 1);
 }

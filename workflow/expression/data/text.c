@@ -8,7 +8,8 @@ enum { BRIEF_BYTES_MAX = 14, BRIEF_BYTES_KEPT = 11 };
 static bool text_grow(struct text *text, size_t needed)
 {
     if (needed > work_output_max(text->work))
-        return work_limit_of(text->work, "a string grows too long", work_output_max(text->work), "bytes");
+        return work_limit_of(text->work, "a string grows too long", work_output_max(text->work),
+                             "bytes");
     size_t capacity = text->capacity != 0 ? text->capacity : 64;
     while (capacity < needed)
         capacity *= 2;

@@ -173,9 +173,11 @@ async def relay(ctx, input):
     ctx.continue_with({'rows': rows, 'isLast': True})
 
 
+WORKER_OPTIONS = OPTIONS | {'workflows': [relay] if 'DRIVER_RELAY' in os.environ else []}
+
+
 def make_worker(ledger, concurrency, drain_ms):
-    worker = pawl.Worker(concurrency=concurrency, drain_timeout=drain_ms / 1000,
-                         workflows=[relay] if 'DRIVER_RELAY' in os.environ else [], **OPTIONS)
+    worker = pawl.Worker(concurrency=concurrency, drain_timeout=drain_ms / 1000, **WORKER_OPTIONS)
     worker.use(wrapping('outer'))
     worker.use(wrapping('inner'))
     if 'DRIVER_STATES' in os.environ:
