@@ -40,6 +40,12 @@ COPY docs/reference/openapi.json docs/reference/
 COPY sdk sdk
 RUN scripts/pack-sdks
 
+FROM tools AS backup-tools
+ARG TARGETARCH
+COPY scripts/build-backup-tools scripts/
+COPY packaging/backup-tools packaging/backup-tools
+RUN scripts/build-backup-tools $TARGETARCH
+
 FROM tools AS programs
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
         binutils ccache libc6-dev make ninja-build pkgconf libbrotli-dev libcsv-dev libexpat1-dev \
@@ -69,6 +75,7 @@ COPY README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md ./
 COPY --from=console /src/console/dist console/dist
 COPY --from=manual /src/build/manual build/manual
 COPY --from=sdks /src/build/sdk-packages build/sdk-packages
+COPY --from=backup-tools /src/build/backup-tools build/backup-tools
 RUN for component in node kafka sql; do \
         DESTDIR=/install cmake --install /build --strip --component $component || exit; \
     done
@@ -79,9 +86,8 @@ RUN objdump -p /install/usr/bin/* | awk '$1 == "NEEDED" && $2 ~ /^lib/ {print "*
 
 FROM ${BASE}
 COPY --from=programs /libraries /usr/share/pawl/libraries
-# The chart's backup job uses age and rclone.
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive xargs -a /usr/share/pawl/libraries \
-        apt-get install -y --no-install-recommends age ca-certificates rclone tzdata \
+        apt-get install -y --no-install-recommends ca-certificates tzdata \
     && rm -r /var/lib/apt/lists/*
 # A new named volume gets the owner of the directory on which it is mounted.
 RUN groupadd --gid 10001 pawl \

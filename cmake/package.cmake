@@ -105,6 +105,18 @@ function(pawl_share folder name)
 endfunction()
 pawl_share(manual manual)
 pawl_share(sdk-packages sdk)
+# rclone and age, if scripts/build-backup-tools has built them. Otherwise pawl searches the path.
+if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(aarch64|arm64)$")
+  set(backup_tools ${PROJECT_SOURCE_DIR}/build/backup-tools/arm64)
+else()
+  set(backup_tools ${PROJECT_SOURCE_DIR}/build/backup-tools/amd64)
+endif()
+install(PROGRAMS ${backup_tools}/rclone ${backup_tools}/age DESTINATION lib/pawl OPTIONAL
+  COMPONENT node)
+install(FILES ${backup_tools}/backup-tools-licenses.txt DESTINATION share/pawl OPTIONAL
+  COMPONENT node)
+install(FILES packaging/debian/lintian-overrides RENAME pawl DESTINATION share/lintian/overrides
+  COMPONENT node)
 # The manual keeps its place relative to the examples and the headers, to which it links.
 install(DIRECTORY docs examples DESTINATION share/doc/pawl USE_SOURCE_PERMISSIONS COMPONENT node
   PATTERN CMakeLists.txt EXCLUDE PATTERN node_modules EXCLUDE PATTERN dist EXCLUDE

@@ -19,6 +19,7 @@ PLUGINS = {
         'sha256_password')],
     'sasl2': ['lib/sasl2/libgssapiv2.so'],
 }
+STATIC = ('age', 'rclone')  # they need no library, and patchelf rejects them
 COMPILED_IN = ('include/msgpack.h', 'include/xxhash.h')
 
 
@@ -33,7 +34,7 @@ def needed(file: Path) -> list[str]:
 
 
 def binaries(tree: Path) -> list[Path]:
-    return [file for file in sorted(tree.rglob('*'))
+    return [file for file in sorted(tree.rglob('*')) if file.name not in STATIC
             if file.is_file() and not file.is_symlink() and file.read_bytes()[:4] == b'\x7fELF']
 
 

@@ -57,7 +57,7 @@ def leader(project):
 def check_image(test, project):
     name = project.services['n1']['image']
     size, unit = json.loads(images.buildah('images', '--json', name))[0]['size'].split()
-    # Debian takes 80 MB, rclone 57 MB, the manual 15 MB and the SDKs 2 MB.
+    # Debian takes 80 MB, rclone and age 48 MB, the manual 15 MB and the SDKs 2 MB.
     test.check(f'the image has {size} {unit} uncompressed', unit == 'MB' and float(size) < 217)
     node = project.containers['n1']
     state = node.execute_ok('cat', '/proc/1/status').out
@@ -65,6 +65,8 @@ def check_image(test, project):
     assert 'Read-only' in node.execute('touch', '/tmp/file').err
     for program in ('connect', 'gateway', 'hooks', 'kafka', 'sql', 'sso', 'stats', 'traces'):
         assert 'not found' not in node.execute_ok('ldd', f'/usr/bin/pawl-{program}').out
+    assert '-pawl' in node.execute_ok('/usr/lib/pawl/rclone', 'version').out
+    node.execute_ok('/usr/lib/pawl/age', '--version')
     assert 'admin.pawl' not in project.containers['gateway'].execute_ok(
         'ls', '/etc/pawl/secrets').out
 

@@ -41,6 +41,8 @@ def _packages(test):
                 for path in glob.glob(os.path.join(BUILD, 'packages', '*.deb'))}
     assert packages.keys() == {'pawl', 'pawl-kafka', 'pawl-sql', 'libpawl1', 'libpawl-dev'}
     test.note(_run('lintian', '--allow-root', '--fail-on', 'error', *packages.values()))
+    contents = _run('dpkg-deb', '--contents', packages['pawl'])
+    assert all(f'/usr/lib/pawl/{name}\n' in contents for name in ('rclone', 'age'))
     needed = _run('dpkg-deb', '--field', packages['pawl'], 'Depends', 'Recommends')
     for name, library in (('kafka', 'librdkafka1'), ('sql', 'libpq5'), ('sql', 'libmariadb3')):
         assert library not in needed
