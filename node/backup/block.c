@@ -107,9 +107,8 @@ enum pawl_error block_read(struct block_reader *reader, enum block_kind *kind_ou
     if (found == 0)
         return PAWL_E_NOT_FOUND;
     if (found == sizeof head && reader->offset == 0 && memcmp(head, "age-encryption", 14) == 0)
-        return diag_fail(
-            diag, PAWL_E_CORRUPT,
-            "the file is encrypted; pipe it through age --decrypt, and pass - as FILE");
+        return diag_fail(diag, PAWL_E_CORRUPT,
+                         "the file is encrypted; pass --identity with the file of a private key");
     if (found == sizeof head && le32_get(head) != MAGIC)
         return reader->offset == 0
                    ? diag_fail(diag, PAWL_E_CORRUPT, "the file is not a pawl backup")

@@ -508,7 +508,8 @@ operating/recovery.html:
   the-quorum-is-lost: Two of three nodes are gone permanently; force a new cluster
 
 reference/recovery.html:
-  encrypt-and-upload: Store backups off site in S3
+  encrypt-and-upload: Encrypt backups with a public key
+  buckets: Store backups off site in S3, Google Cloud Storage or Azure under an IAM role
   a-copy-for-staging: Clone production data into a test environment
   copies-of-data-directories: Back up with volume or VM snapshots
   a-store-is-corrupt-or-missing: Damaged data files; a node does not start

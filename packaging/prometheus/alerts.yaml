@@ -196,6 +196,14 @@ groups:
         annotations:
           summary: No backup has succeeded in the last {{ $value | humanizeDuration }}
           runbook: docs/operating/alerts.md#pawlbackupmissed
+      - alert: PawlBackupFailing
+        expr: |
+          pawl_part_ready{part="backup"} == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Backups fail on {{ $labels.instance }}
+          runbook: docs/operating/alerts.md#pawlbackupfailing
       - alert: PawlFileStoreFull
         expr: |
           max by (cluster, namespace) (

@@ -519,6 +519,7 @@ tests:
       - {series: 'pawl_log_lines_lost_total{part="good"}', values: 9x30}
       - {series: 'pawl_gateway_log_lines_lost_total{part="gateway"}', values: 0x20 9x10}
       - {series: 'pawl_serve_log_lines_lost_total{part="bad"}', values: 0x20 9x10}
+      - {series: 'pawl_part_ready{part="backup"}', values: 0x30}
       - {series: 'pawl_part_restarts_total{part="bad"}', values: 0+1x30}
       - {series: 'pawl_part_restarts_total{part="good"}', values: 0x20 2x10}
       - {series: 'pawl_serve_reload_rejected{part="bad"}', values: 1x30}
@@ -533,6 +534,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="PawlPartDown", part="bad"}', value: 1}
           - {labels: '{alertname="PawlPartNotReady", part="files"}', value: 1}
+          - {labels: '{alertname="PawlBackupFailing", part="backup"}', value: 1}
           - {labels: '{alertname="PawlArchiveFailing", part="archive/bad"}', value: 1}
           - {labels: '{alertname="PawlLogLinesLost", part="node"}', value: 1}
           - {labels: '{alertname="PawlLogLinesLost", part="gateway"}', value: 1}

@@ -35,8 +35,8 @@ example_embed(text ../packaging/pawl.schema.json)
 file(CONFIGURE OUTPUT serve_schema.c CONTENT "const char *const serve_schema = @text@;\n" @ONLY)
 
 pawl_room(cli
-  FOLDERS batch code repair process files archive erasure workflow people definition types admin
-    serve lifecycle starter chaos .
+  FOLDERS batch code repair process files backup archive erasure workflow people definition types
+    admin serve lifecycle starter chaos .
   ROOMS admin authoring draft exec resources shell client trial shape tasks filter definition
     schema expression proto
   SOURCES ${CMAKE_CURRENT_BINARY_DIR}/dev_demo_definitions.c

@@ -245,12 +245,14 @@ def resume(release):
 def back_up_and_restore(test, release):
     claim = release.api.call('GET', f'{SCOPE}/persistentvolumeclaims/backups')
     folder = release.kubelet.disk(claim['spec']['volumeName'])
-    for name in ('pawl_20200101T000000Z.pawl', 'pawl_20200102T000000Z.pawl', 'other.pawl'):
+    cluster = release.node_pawl('pawl-0', 'node', 'status')['clusterId']
+    older = [f'pawl-{cluster}-2020010{day}T000000Z-0.backup' for day in (1, 2)]
+    for name in (*older, 'other.backup'):
         (folder / name).touch()
     release.shell(commands('Backups'))
     release.shell('kubectl -n pawl wait job/first-backup --for=condition=Complete --timeout=5m')
-    *kept, backup = sorted(path.name for path in folder.glob('*.pawl'))
-    assert kept == ['other.pawl', 'pawl_20200102T000000Z.pawl']
+    *kept, backup = sorted(path.name for path in folder.glob('*.backup'))
+    assert kept == ['other.backup', older[1]]
 
     test.pawl_ok('wf', 'start', 'call', '--id', 'after-the-backup', namespace='web')
     release.shell(f'BACKUP={backup}\n{commands("Restore")}')
@@ -385,7 +387,8 @@ def case_a_lost_cluster_is_restored_from_s3_and_grows_to_five_nodes(test):
         release.wait_ready()
         assert count() == 0
         run_backup_job(release, 'empty')
-        test.check('a backup of the empty cluster keeps the good one', s3.names()[:-1] == [backup])
+        test.check('a backup of the empty cluster keeps the good one',
+                   backup in s3.names() and len(s3.names()) == 2)
 
         first, second = re.split(r'&&\s+(?=helm .* backup\.restore= )', commands('Restore'))
         release.shell(f'''BACKUP={backup}

@@ -151,10 +151,14 @@ def test_the_chart_stores_sends_and_restores_a_file(test: Any) -> None:
     keeper.kill()
 
     assert release.start(objects, 'pawl-backup').wait() == 0
+    [copy] = release.volume('backups').glob(f'*.files/{file["$file"]}')
     stored.unlink()
+    copy.rename(test.path('copy'))
     assert release.start(objects, 'pawl-backup').wait() != 0
 
-    for pattern, has_file in (('*.missing-files.tar', False), ('*.pawl.tar', True)):
+    for pattern, has_file in (('*.missing-files', False), ('*.backup', True)):
+        if has_file:
+            Path(test.path('copy')).rename(copy)
         [backup] = release.volume('backups').glob(pattern)
         for volume in ('pawl-files', 'pawl-data', 'pawl-restore-scratch'):
             shutil.rmtree(release.volume(volume))

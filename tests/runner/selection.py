@@ -10,6 +10,7 @@ INTEGRATION = {
     'tests/containers/test_release.py': 'every-artifact',
     'tests/containers/': 'containers',
     'tests/gateway/': 'gateway-peers',
+    'tests/process/buckets/': 'buckets',
     'tests/process/kafka/': 'kafka',
     'tests/process/security/': 'long-cases',
     'tests/process/sql/': 'long-cases',

@@ -125,6 +125,7 @@ JOBS = {job.name: job for job in (
     _pytest('ingress', 'sim', 'tests/sdk', needs=('build-sdks', *_SDKS)),
     Job('build-orm', Lane.SERIAL, 'tests/sdk/transactions/orm/build', ('sdk-libraries',)),
     _pytest('orm', 'sim', 'tests/sdk/transactions', needs=('build-orm',), workers=3),
+    _pytest('buckets', 'sim', 'tests/process/buckets', needs=_TOOLS),
     _pytest('kafka', 'sim', 'tests/process/kafka', needs=_TOOLS),
     *(_pytest(f'debian-{release}', None, 'tests/debian', needs=_TOOLS, workers=0)
       for release in ('12', '13')),
@@ -160,7 +161,8 @@ _ARTIFACTS = ('packages', 'containers', 'kubernetes', 'every-artifact', 'gateway
               'process-peers')
 _DEBIAN = ('debian-12', 'debian-13')
 _INTEGRATION = {
-    **_alone(*_ARTIFACTS, 'long-cases', 'ingress', 'orm', 'kafka', *_DEBIAN, 'archive', 'arm64'),
+    **_alone(*_ARTIFACTS, 'long-cases', 'ingress', 'orm', 'kafka', 'buckets', *_DEBIAN, 'archive',
+             'arm64'),
     'manual': ('manual-cases', 'manual-browser'),
 }
 PARTS = _THOROUGH | _INTEGRATION

@@ -11,11 +11,16 @@
 #include <unistd.h>
 
 #include "programs/cli/admin/commands.h"
+#include "programs/cli/backup/source.h"
+#include "programs/cli/backup/target.h"
+#include "programs/cli/backup/tool.h"
+#include "programs/cli/backup/watch.h"
 #include "programs/cli/files/copies.h"
 #include "programs/cli/files/layout.h"
 #include "programs/cli/files/mirror.h"
 #include "programs/cli/files/packing.h"
 #include "programs/cli/process/pawld.h"
+#include "programs/cli/process/texts.h"
 #include "programs/common/draft/file_draft.h"
 #include "programs/common/shell/session.h"
 #include "proto/value/value.h"
@@ -27,6 +32,7 @@ enum { PATH_BYTES = 4096, TRIES_MAX = 5, PAUSE_MS = 200, PATIENCE_S = 10 };
 
 struct copy {
     struct session session;
+    struct target target;
     const char *path; /* for messages */
     int fd;
     struct packing packing;
@@ -118,13 +124,18 @@ static enum pawl_error name_file(struct copy *copy, struct file_draft *draft, co
     char folder[PATH_BYTES];
     if (!file_draft_publish(draft, path))
         return fail(copy, "write");
+    copy->path = texts_format(&copy->target.arena, "%s", path);
 
     snprintf(folder, sizeof folder, "%s", path);
     const int fd = open(dirname(folder), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     const bool is_synced = fd >= 0 && fsync(fd) == 0;
     if (fd >= 0)
         close(fd);
-    return is_synced ? PAWL_OK : fail(copy, "sync the directory of");
+    if (!is_synced)
+        return fail(copy, "sync the directory of");
+
+    target_prune_directory(&copy->target);
+    return PAWL_OK;
 }
 
 /* Only an older file may lose its name to the new one, never a device, a folder or a link. */
@@ -133,9 +144,17 @@ static enum pawl_error check_place(struct copy *copy, const char *path)
     struct stat there;
     if (lstat(path, &there) != 0 || S_ISREG(there.st_mode))
         return PAWL_OK;
-    return diag_fail(
-        &copy->session.diag, PAWL_E_INVALID,
-        "%s exists and is not a regular file; nothing was written; choose another path", path);
+    return diag_fail(&copy->session.diag, PAWL_E_INVALID,
+                     "%s exists and is not a regular file; nothing was written; %s", path,
+                     S_ISDIR(there.st_mode) ? "add a slash to write into it"
+                                            : "choose another path");
+}
+
+static enum pawl_error incomplete_fail(struct copy *copy, const struct pawl_diag *why)
+{
+    return diag_fail(&copy->session.diag, PAWL_E_IO,
+                     "the workflows are backed up as %s, but not all stored files: %s", copy->path,
+                     why->text);
 }
 
 /* The workflows are worth keeping even without their files. */
@@ -152,43 +171,119 @@ static enum pawl_error copy_finish(struct copy *copy, struct file_draft *draft, 
     TRY(check_place(copy, incomplete));
     TRY(name_file(copy, draft, incomplete));
     mirror_salvage(incomplete);
-    return diag_fail(&copy->session.diag, PAWL_E_IO,
-                     "the workflows are backed up as %s, but not all stored files: %s", incomplete,
-                     why.text);
+    return incomplete_fail(copy, &why);
 }
 
 /* The connection of a scheduled backup is the socket in the data directory. */
-static void disk_warn(const struct copy *copy)
+static void disk_warn(const struct copy *copy, int fd)
 {
     const char *socket = copy->session.arguments->values[OPTION_CONNECTION];
     struct stat node, backup;
-    if (socket != NULL && stat(socket, &node) == 0 && fstat(copy->fd, &backup) == 0 &&
+    if (socket != NULL && stat(socket, &node) == 0 && fstat(fd, &backup) == 0 &&
         node.st_dev == backup.st_dev)
         fprintf(stderr, "warning: this backup is on the node's own disk; mount other storage at "
                         "'backup.to', or copy the backups elsewhere\n");
 }
 
-static enum pawl_error copy_all(struct copy *copy, const char *path)
+static enum pawl_error draft_open(struct copy *copy, struct file_draft *draft)
 {
-    char prefix[PATH_BYTES];
-    struct file_draft draft;
-    TRY(check_place(copy, path));
+    struct target *target = &copy->target;
+    const bool is_series = target->kind == TARGET_DIRECTORY;
+    const char *prefix = texts_format(&target->arena, "%s%s" DRAFT_SUFFIX,
+                                      is_series ? target->place : "", target->name);
+    TRY(check_place(copy, copy->path));
 
     /* The machines watch the draft of a scheduled backup, and delete one that is abandoned. */
-    copy->path = path;
-    snprintf(prefix, sizeof prefix, "%s.part-", path);
-    if (!file_draft_open(&draft, prefix, 0600, layout_scheduled_s(path) != 0))
+    if (!file_draft_open(draft, prefix, 0600, is_series))
         return fail(copy, "create");
-    copy->fd = draft.fd;
-    if (layout_scheduled_s(path) != 0)
-        disk_warn(copy);
+    if (is_series) {
+        watch_draft(draft);
+        disk_warn(copy, draft->fd);
+    }
+    return PAWL_OK;
+}
 
+static enum pawl_error copy_snapshot(struct copy *copy, bool has_annex)
+{
     enum pawl_error error = PAWL_E_NOT_FOUND;
-    for (int try = 0; try < TRIES_MAX && error == PAWL_E_NOT_FOUND; try++)
+    for (int try = 0; try < TRIES_MAX && error == PAWL_E_NOT_FOUND; try++) {
+        packing_done(&copy->packing);
+        packing_init(&copy->packing, &copy->session, has_annex);
+        copy->packing.is_unattended = has_annex;
         error = copy_once(copy);
+    }
+    return error;
+}
+
+/* The stored files are checked as they are copied into the folder. */
+static enum pawl_error copy_plain(struct copy *copy, struct file_draft *draft)
+{
+    copy->fd = draft->fd;
+    TRY(copy_snapshot(copy, false));
+    if (copy->target.kind == TARGET_DIRECTORY)
+        TRY(target_verify(draft->fd, false, &copy->session.diag));
+    return copy_finish(copy, draft, copy->path);
+}
+
+static enum pawl_error staged_upload(struct copy *copy)
+{
+    struct pawl_diag *diag = &copy->session.diag;
+    const bool is_incomplete = copy->packing.is_incomplete;
+    if (copy->target.recipients == NULL)
+        return target_upload(&copy->target, copy->fd, is_incomplete, diag);
+
+    int encrypted_fd;
+    TRY(scratch_open(&encrypted_fd, diag));
+    enum pawl_error error = target_encrypt(&copy->target, copy->fd, encrypted_fd, diag);
     if (error == PAWL_OK)
-        error = copy_finish(copy, &draft, path);
-    file_draft_close(&draft);
+        error = target_upload(&copy->target, encrypted_fd, is_incomplete, diag);
+    close(encrypted_fd);
+    return error;
+}
+
+/* Writes the backup with its files to a temporary file, and verifies it. Then encrypts it into
+ * `draft`, or uploads it if that is NULL. The temporary file stays open until the process exits,
+ * because a thread that has stalled on the file store may still write to it. */
+static enum pawl_error copy_staged(struct copy *copy, struct file_draft *draft)
+{
+    struct pawl_diag *diag = &copy->session.diag, why = {0};
+    const struct packing *packing = &copy->packing;
+    copy->path = texts_format(&copy->target.arena, "a temporary file in %s", scratch_directory());
+    (void)signal(SIGPIPE, SIG_IGN);
+    TRY(scratch_open(&copy->fd, diag));
+    TRY(copy_snapshot(copy, true));
+    if (packing_finish_stream(&copy->packing, copy->fd, &why) != PAWL_OK && !packing->is_incomplete)
+        return diag_fail(diag, PAWL_E_IO, "%s", why.text);
+    TRY(target_verify(copy->fd, packing->annex_bytes > 0 && !packing->is_incomplete, diag));
+
+    copy->path = target_location(&copy->target, packing->is_incomplete);
+    if (draft == NULL) {
+        TRY(staged_upload(copy));
+    } else {
+        TRY(target_encrypt(&copy->target, copy->fd, draft->fd, diag));
+        TRY(check_place(copy, copy->path));
+        TRY(name_file(copy, draft, copy->path));
+    }
+    return packing->is_incomplete ? incomplete_fail(copy, &why) : PAWL_OK;
+}
+
+static enum pawl_error copy_all(struct copy *copy)
+{
+    struct file_draft draft;
+    TRY(target_open(&copy->target, &copy->session));
+    if (copy->target.is_covered)
+        return PAWL_OK;
+
+    const bool has_draft = copy->target.kind != TARGET_BUCKET;
+    const bool is_staged = target_is_staged(&copy->target);
+    copy->path = target_location(&copy->target, false);
+    if (has_draft)
+        TRY(draft_open(copy, &draft));
+
+    const enum pawl_error error =
+        is_staged ? copy_staged(copy, has_draft ? &draft : NULL) : copy_plain(copy, &draft);
+    if (has_draft)
+        file_draft_close(&draft);
     return error;
 }
 
@@ -196,6 +291,7 @@ static enum pawl_error copy_all(struct copy *copy, const char *path)
 static enum pawl_error copy_stream(struct copy *copy)
 {
     copy->path = "standard output";
+    packing_init(&copy->packing, &copy->session, true);
     TRY(copy_once(copy));
 
     struct pawl_diag why = {0};
@@ -227,33 +323,49 @@ static enum exit_code stream_open(const struct arguments *arguments, int *fd_out
 static void created_print(const struct copy *copy)
 {
     const uint64_t bytes = copy->bytes + copy->packing.annex_bytes;
+    const bool is_covered = copy->target.is_covered, is_series = copy->target.kind != TARGET_FILE;
     char size[SIZE_TEXT_BYTES];
     if (wants_json(copy->session.arguments)) {
         struct buffer value = {0};
-        pack_map(&value, 2);
-        pack_pair_unsigned(&value, "bytes", bytes);
-        pack_pair_unsigned(&value, "entry", (uint64_t)copy->index);
+        pack_map(&value, is_covered ? 0 : 2 + is_series);
+        if (!is_covered) {
+            pack_pair_unsigned(&value, "bytes", bytes);
+            pack_pair_unsigned(&value, "entry", (uint64_t)copy->index);
+        }
+        if (!is_covered && is_series)
+            pack_pair_string(&value, "location", bytes_string(copy->path));
         json_print(buffer_bytes(&value));
         buffer_done(&value);
         return;
     }
 
     size_write(bytes, size);
-    printf("%s: %s, up to log index %lld\n", copy->path, size, (long long)copy->index);
+    if (is_covered)
+        printf("%s already has a backup of this interval\n", copy->target.place);
+    else
+        printf("%s: %s, up to log index %lld\n", copy->path, size, (long long)copy->index);
 }
 
 enum exit_code backup_create(const struct arguments *arguments)
 {
     struct copy copy = {.fd = -1};
-    const char *path = arguments->words[0];
-    const bool is_stream = strcmp(path, "-") == 0;
-    enum exit_code code = is_stream ? stream_open(arguments, &copy.fd) : EXIT_OK;
+    struct pawl_diag why = {0};
+    const bool is_stream = strcmp(arguments->words[0], "-") == 0;
+    enum exit_code code = EXIT_OK;
+    if (target_parse(&copy.target, arguments, &why) != PAWL_OK) {
+        (void)error_print(arguments, PAWL_E_INVALID, why.text, NULL);
+        code = EXIT_USAGE;
+    }
+    if (code == EXIT_OK && is_stream)
+        code = stream_open(arguments, &copy.fd);
     if (code == EXIT_OK)
         code = session_open(&copy.session, arguments);
-    if (code != EXIT_OK)
+    if (code != EXIT_OK) {
+        target_close(&copy.target);
         return code;
-    packing_init(&copy.packing, &copy.session, is_stream);
-    const enum pawl_error error = is_stream ? copy_stream(&copy) : copy_all(&copy, path);
+    }
+
+    const enum pawl_error error = is_stream ? copy_stream(&copy) : copy_all(&copy);
     packing_done(&copy.packing);
     if (error == PAWL_E_NOT_FOUND && is_stream)
         code = session_fail(&copy.session, error,
@@ -270,6 +382,7 @@ enum exit_code backup_create(const struct arguments *arguments)
     else
         created_print(&copy);
     buffer_done(&copy.place);
+    target_close(&copy.target);
     session_close(&copy.session);
     return code;
 }
@@ -288,7 +401,7 @@ static enum exit_code completeness_report(const struct arguments *arguments, enu
                        NULL);
 }
 
-enum exit_code backup_inspect(const struct arguments *arguments)
+static enum exit_code local_inspect(const struct arguments *arguments, void *)
 {
     struct pawl_diag diag = {0};
     struct buffer summary = {0};
@@ -303,7 +416,12 @@ enum exit_code backup_inspect(const struct arguments *arguments)
                             : error_print(arguments, error, diag.text, NULL);
 }
 
-enum exit_code backup_verify(const struct arguments *arguments)
+enum exit_code backup_inspect(const struct arguments *arguments)
+{
+    return source_use(arguments, local_inspect, NULL);
+}
+
+static enum exit_code local_verify(const struct arguments *arguments, void *)
 {
     static const char *const verdicts[] = {
         [COPIES_ALL] = "no damage was found",
@@ -330,6 +448,11 @@ enum exit_code backup_verify(const struct arguments *arguments)
     return verdict;
 }
 
+enum exit_code backup_verify(const struct arguments *arguments)
+{
+    return source_use(arguments, local_verify, NULL);
+}
+
 static enum exit_code node_restore(const struct arguments *arguments, struct pawld_words words,
                                    bool *has_node_out)
 {
@@ -345,7 +468,7 @@ static enum exit_code node_restore(const struct arguments *arguments, struct paw
     return error == PAWL_OK ? code : error_print(arguments, error, diag.text, NULL);
 }
 
-enum exit_code backup_restore(const struct arguments *arguments, bool *has_node_out)
+static enum exit_code local_restore(const struct arguments *arguments, void *has_node_out)
 {
     static const enum option passed[] = {OPTION_DATA,    OPTION_NAME, OPTION_PEER,   OPTION_CLIENT,
                                          OPTION_NEW_KEY, OPTION_ONCE, OPTION_RESUME, OPTION_COPY};
@@ -358,10 +481,15 @@ enum exit_code backup_restore(const struct arguments *arguments, bool *has_node_
                                       .next = next,
                                       .passed = passed,
                                       .passed_count = sizeof passed / sizeof passed[0]};
-    if (arguments->values[OPTION_DATA] != NULL)
-        return node_restore(arguments, words, has_node_out);
+    return node_restore(arguments, words, has_node_out);
+}
 
+enum exit_code backup_restore(const struct arguments *arguments, bool *has_node_out)
+{
     *has_node_out = false;
+    if (arguments->values[OPTION_DATA] != NULL)
+        return source_use(arguments, local_restore, has_node_out);
+
     (void)error_print(arguments, PAWL_E_INVALID,
                       "missing data directory of the new node; pass --data DIR", NULL);
     return EXIT_USAGE;

@@ -8,6 +8,7 @@
 
 #include "programs/cli/files/folder.h"
 #include "programs/cli/files/layout.h"
+#include "programs/cli/files/local.h"
 #include "programs/cli/files/references.h"
 #include "programs/cli/files/setup.h"
 #include "programs/cli/files/staging.h"
@@ -199,6 +200,10 @@ static enum pawl_error target_find(const struct arguments *arguments, struct wal
     file_setup_make(setup, &walk->arena, member_of(document.root, "files"), base, false, 1);
     walk->to = setup->directory;
 
+    const struct local_store given = local_store_of(getenv("PAWL_FILES"), &walk->arena);
+    if (config == NULL && given.directory != NULL)
+        walk->to = given.directory;
+
     const struct bytes archive =
         value_map_string(member_of(document.root, "archive"), BYTES_LITERAL("to"));
     if (walk->is_for_staging && archive.size > 0) {
@@ -314,7 +319,10 @@ enum pawl_error copies_restore(const struct arguments *arguments, struct bytes s
         .snapshot_fd = -1, .is_for_staging = arguments->values[OPTION_COPY] != NULL, .diag = &why};
     enum pawl_error error = files_restore(arguments, summary, &walk);
 
-    if (error == PAWL_E_CORRUPT)
+    if (error == PAWL_E_CORRUPT && arguments->values[OPTION_FORCE] != NULL) {
+        fprintf(stderr, "warning: %s\n", why.text);
+        error = PAWL_OK;
+    } else if (error == PAWL_E_CORRUPT)
         error = diag_fail(diag, error,
                           "the node is restored, but %s; repair the backup and repeat with --once, "
                           "or start the node without them",

@@ -224,7 +224,8 @@ enum pawl_error packing_finish_stream(struct packing *packing, int fd, struct pa
     if (!packing->is_feeding)
         return verdict_write(packing, fd, diag);
 
-    const bool has_annex = may_have_annex(packing);
+    const bool has_annex =
+        may_have_annex(packing) || (packing->is_unattended && is_directory(packing));
     struct pass *pass =
         pass_new(packing->session->arguments, has_annex ? store_embed : store_refuse);
     pass->annex.fd = fd;

@@ -14,6 +14,9 @@ struct packing {
     const struct session *session;
     enum local_kind store;
     bool is_omitting; /* by --without-files, or because the store is a bucket */
+    /* Set this if no operator can fall back to a file with a folder. The stream then has the files
+     * during an upgrade too, although the previous release cannot read it. */
+    bool is_unattended;
     bool is_feeding;
     struct pawld_feed feed; /* finds the references in a stream */
     uint64_t annex_bytes;

@@ -165,6 +165,11 @@ static bool files_restrict(const struct sandbox *sandbox, const char *program)
         sibling_find("pawl-connect", sibling); /* copies the files of an archive */
         read_allow(&ruleset, sibling);
     }
+    for (size_t i = 0; i < sandbox->tools.count; i++) {
+        char tool[SIBLING_PATH_BYTES];
+        if (sibling_find_tool(sandbox->tools.at[i], tool))
+            read_allow(&ruleset, tool);
+    }
     rule_add(&ruleset, "/dev/null", all, 0);
     for (size_t i = 0; i < readable.count; i++)
         read_allow(&ruleset, readable.at[i]);

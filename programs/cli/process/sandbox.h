@@ -20,6 +20,7 @@ struct connect_guard {
 struct sandbox {
     struct texts readable, writable; /* in addition to the system's directories */
     struct texts renewable;          /* stay readable under these names after a replacement */
+    struct texts tools;              /* the names of further programs that it may run */
     const struct texts *hidden;      /* resolved; excluded from any readable directory above them */
     struct texts hung; /* paths that get no rule, because their mounts do not respond */
     bool is_trusted;   /* no seccomp filter: it may use the node's socket */

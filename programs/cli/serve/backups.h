@@ -1,7 +1,10 @@
 /* The schedule of backups. The directory is its state: a machine makes a backup when the
  * newest one there is too old and no other is being written.
  * So machines that share a directory replace each other, and machines
- * that do not each have a complete series. */
+ * that do not each have a complete series.
+ *
+ * For a bucket, the directory has the notes of this machine's jobs (programs/cli/backup/target.h).
+ * So each machine starts a job in each interval, and the job looks whether it is needed. */
 #ifndef PAWL_CLI_SERVE_BACKUPS_H
 #define PAWL_CLI_SERVE_BACKUPS_H
 
@@ -16,6 +19,7 @@ struct backups {
         char cluster[40];      /* its ID; the files of other clusters are left alone */
         char mount_note[4096]; /* a link on the own disk, to where `directory` was mounted */
         uint64_t every_s, keep, rank;
+        bool is_bucket;
     } settings;
     _Atomic uint64_t newest_s;   /* 0: none */
     _Atomic uint64_t scanned_ms; /* when the last complete scan started */
@@ -34,6 +38,10 @@ void backups_configure(struct backups *backups, const struct backup_settings *se
 bool backups_are_due(const struct backups *backups);
 /* Returns whether the backups are not in order, and then describes why. */
 bool backups_problem(const struct backups *backups, char *text_out, size_t size);
-char *backups_next_path(const struct backups *backups, struct arena *arena);
+/* Returns how long to wait for the next attempt, when attempts have failed for `outage_s`. */
+uint64_t backups_pause_s(const struct backups *backups, uint64_t outage_s);
+/* Completes the command line of a job. `to` is a directory or a URL. */
+void backups_add_words(const struct backups *backups, const char *to, struct arena *arena,
+                       struct texts *words);
 
 #endif

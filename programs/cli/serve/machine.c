@@ -176,6 +176,8 @@ static enum pawl_error rules_update(struct machine *machine, struct provision *p
     TRY(provision_rules(provision, &machine->rejection));
     if (machine->rejection.text[0] != '\0')
         log_print("error", "the cluster rejected a rule: %s", machine->rejection.text);
+    if (!machine->are_rules_stored)
+        machine->inspection_ms = 0; /* a backup that starts now must already get its `keep` */
     machine->are_rules_stored = true;
     return PAWL_OK;
 }
@@ -360,7 +362,7 @@ static enum pawl_error part_start(struct machine *machine, struct part *part, st
     if (spec->monitor_option != NULL)
         TEXTS_ADD(arena, &words, "--%s=%s", spec->monitor_option, part_address(machine, part));
     if (spec->role == ROLE_BACKUP)
-        texts_append(arena, &words, backups_next_path(&machine->backups, arena));
+        backups_add_words(&machine->backups, plan->backup.to, arena, &words);
     memcpy(line.secret, part->key, KEY_BYTES);
     connection_line_write(&line, connection);
     if (spec->permissions.count > 0)
@@ -439,10 +441,14 @@ static void part_reap(struct machine *machine, struct part *part)
     part->completed_ms = is_job && has_exited && code == 0 ? clock_monotonic_ms() : 0;
     if (!has_exited || code == EXIT_DENIED)
         machine->provision_ms = 0;
-    if (!has_exited || (is_job && code == 0))
+    if (!has_exited || (is_job && code == 0)) {
+        part->failing_since_ms = 0;
         return;
+    }
     part->restarts += !is_job;
     part->failed_ms = clock_monotonic_ms();
+    if (part->failing_since_ms == 0)
+        part->failing_since_ms = part->failed_ms;
     (void)diag_fail(&part->failure, PAWL_E_INTERNAL,
                     code >= 0 ? "exited with code %d" : "was killed by signal %d",
                     code >= 0 ? code : WTERMSIG(part->child.status));
@@ -493,7 +499,14 @@ static bool backup_is_wanted(const struct machine *machine, struct part *part)
     const bool is_due = backups_are_due(&machine->backups);
     if (!is_due)
         part->failure.text[0] = '\0';
-    return is_due;
+    if (!is_due || part->running.settings != part->wanted.settings)
+        part->failing_since_ms = 0;
+    if (part->failing_since_ms == 0)
+        return is_due;
+
+    const uint64_t outage_s = (part->failed_ms - part->failing_since_ms) / 1000;
+    return clock_monotonic_ms() - part->failed_ms >=
+           backups_pause_s(&machine->backups, outage_s) * 1000;
 }
 
 /* Returns whether to start the job. Only the leader's machine archives, which avoids duplicates;
@@ -713,8 +726,8 @@ static void parts_inspect(struct machine *machine)
         part->is_changing |= !runs_as_job(part) && !is_current(part);
         if (part->spec->role != ROLE_BACKUP || !value_integer(member_of(backup, "keep"), &keep))
             continue;
-        snprintf(settings.directory, sizeof settings.directory, "%s",
-                 part->spec->sandbox.writable.at[0]);
+        snprintf(settings.directory, sizeof settings.directory, "%s", plan->backup.scanned);
+        settings.is_bucket = plan->backup.is_bucket;
         snprintf(settings.mount_note, sizeof settings.mount_note, "%s/" MOUNT_NOTE, plan->data);
         memcpy(settings.cluster, machine->cluster, sizeof settings.cluster);
         settings.every_s = (config_duration_ms(member_of(backup, "every")) + 999) / 1000;

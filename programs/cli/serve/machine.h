@@ -42,7 +42,8 @@ struct part {
     uint32_t restarts;
     struct pawl_diag failure; /* of its last process */
     uint64_t failed_ms;
-    uint64_t completed_ms; /* when a job last succeeded; 0: its last process has not */
+    uint64_t failing_since_ms; /* the first of its consecutive failures; 0: none */
+    uint64_t completed_ms;     /* when a job last succeeded; 0: its last process has not */
 };
 
 /* Starts zeroed, and must live until the process exits. */

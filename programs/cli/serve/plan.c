@@ -3,10 +3,14 @@
 #include <assert.h>
 #include <ctype.h>
 #include <fnmatch.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "programs/cli/archive/place.h"
+#include "programs/cli/backup/bucket.h"
+#include "programs/cli/backup/target.h"
+#include "programs/cli/serve/record.h"
 #include "programs/common/exec/connect_command.h"
 #include "programs/common/resources/excerpt.h"
 #include "programs/common/shell/arguments.h"
@@ -61,6 +65,13 @@ static void variables_pass(struct plan *plan, struct spec *spec, const char *con
             ADD(environment, "%s", *pair);
 }
 
+static void proxies_pass(struct plan *plan, struct spec *spec)
+{
+    variables_pass(
+        plan, spec,
+        NAMES("http_proxy=*", "https_proxy=*", "no_proxy=*", "HTTPS_PROXY=*", "NO_PROXY=*"));
+}
+
 static struct spec *spec_add(struct plan *plan, enum role role, const char *space,
                              struct bytes origin)
 {
@@ -87,9 +98,7 @@ static struct spec *spec_add(struct plan *plan, enum role role, const char *spac
                    NAMES("PATH=*", "LANG=*", "LC_*", "TZ=*", "TZDIR=*", "SSL_CERT_FILE=*",
                          "SSL_CERT_DIR=*", "ASAN_OPTIONS=*", "LSAN_OPTIONS=*", "UBSAN_OPTIONS=*"));
     if (role == ROLE_SSO || role == ROLE_TRACES || role == ROLE_CONNECT || role == ROLE_KAFKA)
-        variables_pass(
-            plan, spec,
-            NAMES("http_proxy=*", "https_proxy=*", "no_proxy=*", "HTTPS_PROXY=*", "NO_PROXY=*"));
+        proxies_pass(plan, spec);
     return spec;
 }
 
@@ -432,20 +441,89 @@ static void traces_add(struct plan *plan)
     permit(plan, spec, "*", "read");
 }
 
-/* A missing directory fails only the job: a mount that is down must not stop the node. */
 static struct spec *job_add(struct plan *plan, enum role role, const char *space, struct bytes to)
 {
     struct spec *spec = spec_add(plan, role, space, to);
+    ADD(words, "--connection=%s/pawl.sock", plan->data);
+    spec->sandbox.is_trusted = true;
+    return spec;
+}
+
+/* A missing directory fails only the job: a mount that is down must not stop the node. */
+static const char *destination_grant(struct plan *plan, struct spec *spec, struct bytes to)
+{
     char *path = config_path(&plan->config, to);
     if (path_is_known_within(plan->data, path) || path_is_known_within(plan->secret.path, path) ||
         path_is_known_within(plan->config.directory, path))
         REJECT(&plan->config, to,
                "'to' must not contain this file, the secret or the data directory");
-    ADD(words, "--connection=%s/pawl.sock", plan->data);
     ADD(sandbox.writable, "%s", path);
     texts_append(&plan->config.arena, &plan->hidden, path);
-    spec->sandbox.is_trusted = true;
-    return spec;
+    return path;
+}
+
+/* No other part gets these variables or their files, unless its settings name one. */
+static void cloud_grant(struct plan *plan, struct spec *spec)
+{
+    const size_t first = spec->environment.count;
+    variables_pass(plan, spec,
+                   NAMES("AWS_*", "GOOGLE_*", "GCE_METADATA_*", "AZURE_*", "IDENTITY_*", "MSI_*",
+                         "IMDS_ENDPOINT=*", "RCLONE_*"));
+
+    for (size_t i = first; i < spec->environment.count; i++) {
+        const char *pair = spec->environment.at[i];
+        char *path = strchr(pair, '=') != NULL ? strchr(pair, '=') + 1 : NULL;
+        const bool is_private = matches(pair, NAMES("*_FILE=/*", "*_CREDENTIALS=/*", "*_PATH=/*"));
+        if (!is_private && !matches(pair, NAMES("AWS_CA_BUNDLE=/*", "RCLONE_CA_CERT=/*")))
+            continue;
+
+        ADD(sandbox.readable, "%s", path);
+        ADD(sandbox.renewable, "%s", path); /* a token is replaced during a long upload */
+        if (is_private)
+            texts_append(&plan->config.arena, &plan->hidden, path);
+    }
+}
+
+static void bucket_grant(struct plan *plan, struct spec *spec, struct bytes to)
+{
+    struct pawl_diag diag = {0};
+    if (bucket_url_check(TEXT(to), &diag) != PAWL_OK)
+        REJECT(&plan->config, to, "'to': %s", diag.text);
+    if (member_of(SETTING("backup"), "recipients").size == 0)
+        REJECT(&plan->config, to,
+               "a backup holds the cluster's private key; add 'recipients' with a public key from "
+               "age-keygen, or 'recipients: none'");
+
+    /* The notes about one bucket say nothing about the next. */
+    plan->backup.to = TEXT(to);
+    plan->backup.scanned = FORMAT("%s/%016" PRIx64, spec->state, record_digest(to));
+    ADD(environment, NOTES_VARIABLE "=%s", plan->backup.scanned);
+    ADD(environment, "HOME=%s", spec->state);
+    ADD(sandbox.tools, "rclone");
+    proxies_pass(plan, spec);
+    cloud_grant(plan, spec);
+}
+
+static void backup_add(struct plan *plan)
+{
+    const struct bytes to = member_of(SETTING("backup"), "to");
+    const struct bytes recipients = member_of(SETTING("backup"), "recipients");
+    const bool is_encrypted = value_kind_of(recipients) == VALUE_ARRAY;
+    struct spec *spec = job_add(plan, ROLE_BACKUP, NULL, to);
+    plan->backup.is_bucket = bucket_is_url(TEXT(to));
+    if (is_encrypted && node_elements_of(recipients).left == 0)
+        REJECT(&plan->config, recipients, "'recipients' has no key; add one, or write 'none'");
+
+    /* Nothing reaches `to` before it is encrypted. */
+    if (plan->backup.is_bucket || is_encrypted) {
+        ADD(words, "--recipients=%s", TEXT(recipients));
+        ADD(environment, "TMPDIR=%s", state_grant(plan, spec, "backup"));
+        ADD(sandbox.tools, "age");
+    }
+    if (plan->backup.is_bucket)
+        bucket_grant(plan, spec, to);
+    else
+        plan->backup.to = plan->backup.scanned = destination_grant(plan, spec, to);
 }
 
 /* Archives the runs of a namespace, or the audit log if `space` is NULL. */
@@ -453,7 +531,7 @@ static void archive_add(struct plan *plan, const char *space, struct bytes age)
 {
     const struct bytes to = member_of(SETTING("archive"), "to");
     struct spec *spec = job_add(plan, ROLE_ARCHIVE, space, to);
-    const char *path = config_path(&plan->config, to);
+    const char *path = destination_grant(plan, spec, to);
     ADD(environment, ARCHIVE_NOTE_VARIABLE "=%s/mount", state_grant(plan, spec, "archive"));
     if (space == NULL) {
         ADD(words, "audit");
@@ -654,7 +732,7 @@ static void shared_directory_check(struct plan *plan, struct bytes node)
 {
     const char *path = plan->files.directory;
     const struct bytes to = member_of(SETTING("backup"), "to");
-    const char *backups = to.size > 0 ? config_path(&plan->config, to) : plan->data;
+    const char *backups = to.size > 0 && !plan->backup.is_bucket ? plan->backup.to : plan->data;
 
     bool is_exposed = false;
     for (const char *const *inner =
@@ -742,7 +820,7 @@ void plan_make(struct plan *plan)
     if (SETTING("traces").size > 0)
         traces_add(plan);
     if (member_of(SETTING("backup"), "to").size > 0)
-        (void)job_add(plan, ROLE_BACKUP, NULL, member_of(SETTING("backup"), "to"));
+        backup_add(plan);
     if (member_of(SETTING("archive"), "to").size > 0)
         archives_add(plan);
     if (config->is_dev && member_of(SETTING("namespaces"), "default").size == 0)

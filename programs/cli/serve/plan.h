@@ -64,6 +64,11 @@ struct plan {
     size_t spec_count;
     struct texts hidden;
     struct file_setup files;
+    struct {
+        const char *to;      /* an absolute path, or a URL */
+        const char *scanned; /* the directory that tells the schedule which backups exist */
+        bool is_bucket;
+    } backup;
     struct survey survey;
 };
 

@@ -11,4 +11,8 @@ void sibling_become(char *const *words);
 /* Where the one of that name is: beside this program, or else just its name. */
 void sibling_find(const char *name, char path_out[SIBLING_PATH_BYTES]);
 
+/* Finds a program such as rclone: the pinned one in PREFIX/lib/pawl, or else one beside this
+ * program or on the path. Returns false if there is none. */
+bool sibling_find_tool(const char *name, char path_out[SIBLING_PATH_BYTES]);
+
 #endif

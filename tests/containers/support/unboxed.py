@@ -61,6 +61,8 @@ class Release(Runner):
         files = {item['path']: self.secrets[item['key']]
                  for source in volume.get('projected', {}).get('sources', [])
                  for item in source['secret']['items']}
+        files |= {item['path']: self.secrets[item['key']]
+                  for item in volume.get('secret', {}).get('items', [])}
         if 'configMap' in volume:
             files = objects['ConfigMap', volume['configMap']['name']]['data']
 

@@ -1,11 +1,10 @@
-"""Backups through pipes, the script of the manual, and a restore that is repeated."""
+"""Backups through pipes, and a restore that is repeated."""
 import json
 import os
 import re
 import subprocess
 from pathlib import Path
 
-from alerts import check_alert, parse
 from cluster import DEADLINE_S, ROOT, Node, Outcome, Test
 
 DEFINITION = """
@@ -127,26 +126,3 @@ def case_a_backup_goes_to_the_disk_while_it_grows(test: Test) -> None:
     assert writes, 'the backup never asked the disk to write'
     assert writes[0][1] < backup_bytes
     assert writes[-1][0] == backup_bytes - backup_bytes % MIB
-
-
-def case_the_script_of_the_manual_reports_only_a_stored_backup(test: Test) -> None:
-    cluster_with_runs(test, 1)
-    section = Path(ROOT, 'docs/reference/recovery.md').read_text().partition('## Encrypt')[2]
-    upload, verify = re.findall(r'^```sh\n(.*?)^```', section, re.M | re.S)[:2]
-    bucket, metrics = Path(test.path('bucket')), Path(test.directory)
-    recipient = shell(test, 'age-keygen -o backup.key && age-keygen -y backup.key').out.strip()
-    test.environment |= {'RECIPIENT': recipient, 'REMOTE': str(bucket), 'TEXTFILES': str(metrics)}
-
-    def reported() -> set[str]:
-        return {path.read_text().split()[0] for path in metrics.glob('*.prom')}
-
-    shell(test, f'pawl() {{ command pawl "$@" | head -c 1000; }}\n{upload}', 1)
-    assert (os.listdir(bucket), reported()) == (['incomplete'], {'pawl_backup_max_age_seconds'})
-    shell(test, upload)
-    alerts = Path(ROOT, 'packaging/prometheus/alerts.yaml').read_text()
-    assert reported() == set(re.findall(r'pawl_backup_\w+', alerts))
-    text = ''.join(path.read_text() for path in metrics.glob('*.prom'))
-    check_alert(test, 'PawlBackupMissed', parse(text, 24 * 3600), parse(text, 26 * 3600))
-    [stored] = bucket.glob('*.age')
-    assert 'runs: 1' in shell(test, f'BACKUP={stored.name}\n{verify}').out
-    assert 'age --decrypt' in shell(test, f'pawl backup verify {stored}', 1).err

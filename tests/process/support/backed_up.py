@@ -2,6 +2,7 @@
 import json
 import re
 import shutil
+import subprocess
 from pathlib import Path
 from typing import Any
 
@@ -48,3 +49,9 @@ class Shop:
 
 def named(ran: Any) -> list[str]:
     return re.findall(r'^missing or corrupt: (.*)', ran.err, re.M)
+
+
+def age_key(test: Any, name: str = 'key') -> str:
+    """Writes a private key to that file, and returns its public key."""
+    subprocess.run(['age-keygen', '-o', test.path(name)], check=True, capture_output=True)
+    return subprocess.check_output(['age-keygen', '-y', test.path(name)], text=True).strip()

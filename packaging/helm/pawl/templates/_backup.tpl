@@ -7,24 +7,22 @@
 {{- end }}
 {{- end }}
 
+{{/* The directory or the URL of the backups, with a slash at its end. */}}
+{{- define "pawl.backupPlace" -}}
+{{- with (.Values.backup.s3).bucket }}s3://{{ trimSuffix "/" . }}/{{ else }}/backups/{{ end }}
+{{- end }}
+
 {{/* What the containers of a backup and of a restore share. Takes their own variables. */}}
 {{- define "pawl.backupContainer" -}}
-{{- $ := first . }}{{ $values := deepCopy (index . 2) }}
+{{- $ := first . }}{{ $values := deepCopy (index . 2) }}{{ $env := deepCopy (index . 3) }}
 {{- $s3 := $.Values.backup.s3 | default dict }}
-{{- $env := merge (dict "BACKUP_DIR" "/backups" "BACKUP_BUCKET" "") (index . 3) }}
 {{- if $s3.bucket }}
-{{- $_ := set $env "BACKUP_BUCKET" (print ":s3:" (trimSuffix "/" $s3.bucket)) }}
-{{- $env = merge $env (dict
-  "RCLONE_CONFIG" "/dev/null"
-  "RCLONE_S3_PROVIDER" (ternary "AWS" "Other" (empty $s3.endpoint))
-  "RCLONE_S3_ENDPOINT" ($s3.endpoint | default "")
-  "RCLONE_S3_REGION" ($s3.region | default "")
-  "RCLONE_S3_NO_CHECK_BUCKET" "true"
-  "RCLONE_S3_ENV_AUTH" (empty $s3.secret | toString)) }}
+{{- with $s3.endpoint }}{{ $_ := set $env "AWS_ENDPOINT_URL_S3" . }}{{ end }}
+{{- with $s3.region }}{{ $_ := set $env "AWS_REGION" . }}{{ end }}
 {{- if $s3.secret }}
-{{- range list "ACCESS_KEY_ID" "SECRET_ACCESS_KEY" }}
-{{- $source := dict "secretKeyRef" (dict "name" $s3.secret "key" (print "AWS_" .)) }}
-{{- $variable := dict "name" (print "RCLONE_S3_" .) "valueFrom" $source }}
+{{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
+{{- $source := dict "secretKeyRef" (dict "name" $s3.secret "key" .) }}
+{{- $variable := dict "name" . "valueFrom" $source }}
 {{- $_ := set $values "env" (prepend ($values.env | default list) $variable) }}
 {{- end }}
 {{- end }}

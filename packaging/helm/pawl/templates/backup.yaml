@@ -6,12 +6,7 @@
 {{- if .Values.backup.enabled }}
 {{- $backup := include "pawl.backup" . | fromJson }}
 {{- $this := list . "backup" $backup }}
-{{- $env := dict
-  "PAWL_CONNECTION" "/etc/pawl/secrets/credential.pawl"
-  "BACKUP_NAME" (include "pawl.name" .)
-  "BACKUP_KEEP" (int $backup.keep)
-  "BACKUP_PRUNE" (dig "prune" true ($backup.s3 | default dict) | toString)
-  "BACKUP_RECIPIENTS" ($backup.recipients | default list | join "\n") }}
+{{- $env := dict "PAWL_CONNECTION" "/etc/pawl/secrets/credential.pawl" "TMPDIR" "/backups" }}
 {{- if and ($backup.s3).bucket (not $backup.recipients) }}
 {{- fail "a backup holds the cluster's private key; set backup.recipients to encrypt it for S3" }}
 {{- end -}}
@@ -34,7 +29,20 @@ spec:
           containers:
             - name: backup
               {{- include "pawl.backupContainer" (append $this $env) | nindent 14 }}
-              command: [bash, -c, {{ .Files.Get "files/backup.sh" | quote }}]
+              command:
+                - pawl
+                - backup
+                - create
+                - {{ include "pawl.backupPlace" . | quote }}
+                {{- if or (not ($backup.s3).bucket) (dig "prune" true ($backup.s3 | default dict)) }}
+                - --keep={{ int $backup.keep }}
+                {{- end }}
+                {{- with $backup.recipients }}
+                - {{ join "," . | print "--recipients=" | quote }}
+                {{- end }}
+                {{- if ne (include "pawl.fileStore" .) "claim" }}
+                - --without-files
+                {{- end }}
               {{- include "pawl.mounts" $this | nindent 14 }}
                 - { name: backups, mountPath: /backups }
                 - { name: secrets, mountPath: /etc/pawl/secrets, readOnly: true }

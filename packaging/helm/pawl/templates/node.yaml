@@ -34,17 +34,31 @@ spec:
     {{- include "pawl.pod" $this | nindent 4 }}
       {{- if $restore }}
       {{- $values := merge (pick $backup "env" "extraVolumeMounts") (pick $node "resources") }}
-      {{- $variables := dict "BACKUP_RESTORE" $restore "PAWLD_DATA" "/var/lib/pawl"
-        "BACKUP_IDENTITY" "/etc/pawl/age/identity" "BACKUP_SCRATCH" "/mnt/pawl-restore"
-        "BACKUP_STORE" (ternary "/mnt/pawl-files" "" (eq (include "pawl.fileStore" .) "claim"))
-        "BACKUP_RESUME" ($backup.resume | default false | toString) }}
+      {{- $variables := dict "TMPDIR" "/mnt/pawl-restore" }}
       {{- $_ := set $values "env" (concat ($node.env | default list) ($backup.env | default list)
         | uniq) }}
       {{- $init := list . "node" $values (merge $variables $env) }}
       initContainers:
         - name: restore
           {{- include "pawl.backupContainer" $init | nindent 10 }}
-          command: [bash, -c, {{ .Files.Get "files/restore.sh" | quote }}]
+          # pawld takes the node's name and addresses from the environment. A recreated pod runs
+          # this again.
+          command:
+            - pawl
+            - backup
+            - restore
+            - {{ print (include "pawl.backupPlace" .) $restore | quote }}
+            - --data=/var/lib/pawl
+            - --once
+            {{- if hasSuffix ".age" $restore }}
+            - --identity=/etc/pawl/age/identity
+            {{- end }}
+            {{- if contains ".missing-files" $restore }}
+            - --force
+            {{- end }}
+            {{- if $backup.resume }}
+            - --resume
+            {{- end }}
           {{- include "pawl.mounts" $init | nindent 10 }}
             - { name: data, mountPath: /var/lib/pawl }
             - { name: restore-scratch, mountPath: /mnt/pawl-restore }
