@@ -1,5 +1,5 @@
-"""The chart's backup job and restore on a claim, without containers. tests/process/buckets runs them
-against S3."""
+"""The chart's backup job and restore on a claim, without containers. tests/process/buckets runs
+them against S3."""
 import json
 import os
 import shutil
@@ -85,7 +85,8 @@ def test_the_backups_of_earlier_charts_are_restored(test: Any) -> None:
             packed.rename(folder / name)
 
     has_file = {'pawl_20260101T000000Z.pawl.tar': True, 'pawl_20260102T000000Z.pawl.tar.age': True,
-                'pawl_20260103T000000Z_0123abcd.pawl.age': False, 'pawl_20260104T000000Z.pawl': False}
+                'pawl_20260103T000000Z_0123abcd.pawl.age': False,
+                'pawl_20260104T000000Z.pawl': False}
     for name in has_file:
         store(name, *['--without-files'] * ('.tar' not in name))
     (shop.store / key).unlink()

@@ -2,7 +2,6 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <ftw.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -16,6 +15,7 @@
 #include "programs/common/resources/document.h"
 #include "programs/common/shell/print.h"
 #include "proto/base/limits.h"
+#include "runtime/file.h"
 
 enum { TAR_MAGIC_OFFSET = 257, OPEN_DIRECTORIES_MAX = 16 };
 
@@ -127,7 +127,7 @@ static enum pawl_error file_open(struct source *source)
         return directory_offer(source);
 
     if (S_ISREG(file.st_mode))
-        source->fd = open(source->word, O_RDONLY | O_CLOEXEC);
+        source->fd = file_open_regular(source->word, &(uint64_t){0}, NULL);
     return PAWL_OK;
 }
 

@@ -11,6 +11,7 @@
 
 #include "programs/cli/process/fork.h"
 #include "programs/common/shell/sibling.h"
+#include "runtime/file.h"
 
 enum { CANNOT_EXECUTE = 127 };
 
@@ -43,12 +44,13 @@ void scratch_close(int *fd)
 static _Noreturn void tool_become(const char *path, const char *const *words, int input_fd,
                                   int output_fd)
 {
-    /* Opened again, the file has a position of its own. */
-    char input[32] = "/dev/null";
-    if (input_fd > STDIN_FILENO)
-        snprintf(input, sizeof input, "/proc/self/fd/%d", input_fd);
-    if (input_fd != STDIN_FILENO)
-        input_fd = open(input, O_RDONLY);
+    char input[32];
+    snprintf(input, sizeof input, "/proc/self/fd/%d", input_fd);
+    if (input_fd < 0)
+        input_fd = open("/dev/null", O_RDWR | O_CLOEXEC);
+    else if (input_fd != STDIN_FILENO) /* opened again, the file has a position of its own */
+        input_fd = file_open_regular(input, &(uint64_t){0}, NULL);
+
     if (dup2(input_fd, STDIN_FILENO) >= 0 && dup2(output_fd, STDOUT_FILENO) >= 0)
         execv(path, (char *const *)(uintptr_t)words);
     dprintf(STDERR_FILENO, "cannot execute %s: %s\n", path, strerror(errno));

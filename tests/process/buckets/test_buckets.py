@@ -48,7 +48,7 @@ def open_s3(test: Any, role: str = 'pod') -> tuple[S3, Identities]:
 
 
 def schedule(site: Site, **backup: Any) -> None:
-    site.settings['backup'] = {'every': '36500d', 'keep': 1, 'to': URL} | backup
+    site.settings['backup'] = {'every': '3650d', 'keep': 1, 'to': URL} | backup
     site.write()
     for machine in site.machines:
         machine.reload()
@@ -208,12 +208,10 @@ def test_three_machines_lose_their_disks_and_their_secret(test: Any) -> None:
     for name in paid:
         first.result('default', name)
 
-    # Each machine looks, but only the first one finds no backup of this interval.
-    schedule(site, every='1h', recipients=[age_key(test)])
-    [name] = wait_until('a backup', s3.names, every_s=0.3)
-    wait_until('the second machine', lambda: 'already has a backup' in site.machines[1].program.log()
-               or len(s3.names()) > 1, 90, 0.5)
-    assert s3.names() == [name] or name[-30:-19] != s3.names()[-1][-30:-19]
+    # The second machine looks 30 seconds later, and finds the backup of the first.
+    schedule(site, recipients=[age_key(test)])
+    site.machines[1].wait_log('already has a backup')
+    [name] = s3.names()
     for part in first.pids().values():
         assert b'AWS_' not in Path(f'/proc/{part}/environ').read_bytes()
 

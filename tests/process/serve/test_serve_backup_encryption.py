@@ -60,7 +60,8 @@ def test_an_incomplete_backup_is_encrypted_and_displaces_no_complete_one(test: A
     complete, incomplete = sorted(shop.backups.iterdir())
     assert (complete.suffixes, incomplete.suffixes) == (
         ['.backup', '.age'], ['.backup', '.missing-files', '.age'])
-    assert named(test.pawl('backup', 'verify', incomplete, '--identity', test.path('key'))) == [lost]
+    verified = test.pawl('backup', 'verify', incomplete, '--identity', test.path('key'))
+    assert named(verified) == [lost]
 
 
 def test_an_encrypted_backup_has_its_files_before_the_upgrade_is_final(test: Any) -> None:
@@ -124,8 +125,8 @@ def test_mistakes_are_rejected_before_anything_is_written(test: Any) -> None:
             ('s3://acme/pawl?region=eu-west-1', 'none', 'come from the environment'),
             ('az://', 'none', 'az://BUCKET/PREFIX'),
             ('gs://acme/../other', 'none', '/../')):
-        backup = {'every': '1h', 'keep': 1, 'to': to}
-        site = Site(test, backup=backup | ({} if recipients is None else {'recipients': recipients}))
+        keys = {} if recipients is None else {'recipients': recipients}
+        site = Site(test, backup={'every': '1h', 'keep': 1, 'to': to, **keys})
         checked = test.pawl('serve', site.file, '--check')
         assert checked.code == 2 and cause in checked.err, checked
         assert private not in checked.err and 'hunter2' not in checked.err

@@ -5,6 +5,7 @@
 {{- end }}
 {{- if .Values.backup.enabled }}
 {{- $backup := include "pawl.backup" . | fromJson }}
+{{- $s3 := $backup.s3 | default dict }}
 {{- $this := list . "backup" $backup }}
 {{- $env := dict "PAWL_CONNECTION" "/etc/pawl/secrets/credential.pawl" "TMPDIR" "/backups" }}
 {{- if and ($backup.s3).bucket (not $backup.recipients) }}
@@ -34,7 +35,7 @@ spec:
                 - backup
                 - create
                 - {{ include "pawl.backupPlace" . | quote }}
-                {{- if or (not ($backup.s3).bucket) (dig "prune" true ($backup.s3 | default dict)) }}
+                {{- if or (not $s3.bucket) (dig "prune" true $s3) }}
                 - --keep={{ int $backup.keep }}
                 {{- end }}
                 {{- with $backup.recipients }}
