@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "proto/base/utf8.h"
+#include "proto/large/summary.h"
 #include "proto/messages/fence_text.h"
 #include "proto/messages/peer_messages.h"
 #include "proto/messages/remote_messages.h"
@@ -10,11 +11,13 @@
 #include "proto/reasons/reasons.h"
 #include "proto/repairs/repair_options.h"
 #include "proto/text/json.h"
+#include "proto/text/json_large.h"
 #include "proto/value/counted.h"
 #include "workflow/query/query.h"
 #include "workflow/query/why.h"
 #include "workflow/run/control/control.h"
 #include "workflow/time/timestamp.h"
+#include "workflow/trial/large.h"
 #include "workflow/trial/stage.h"
 #include "workflow/trial/system_date.h"
 
@@ -25,7 +28,9 @@ struct simulation {
 
     /* Of the current request: */
     struct arena arena;
+    struct lifting lifting;
     struct bytes request, answer;
+    bool is_answer_whole; /* otherwise it has summaries of large members */
     struct pawl_diag diag;
     struct reason reason;
 };
@@ -114,6 +119,7 @@ static struct msg_fault fault_of(struct bytes error)
 static enum pawl_error decide(struct simulation *simulation, struct command command)
 {
     const struct decision *decision = &simulation->stage.decision;
+    TRY(stage_upload(&simulation->stage, &simulation->lifting.parcel));
     TRY(stage_decide(&simulation->stage, &command));
 
     simulation->answer = arena_copy(&simulation->arena, decision->answer);
@@ -121,6 +127,11 @@ static enum pawl_error decide(struct simulation *simulation, struct command comm
     simulation->reason.name = arena_copy(&simulation->arena, decision->reason.name);
     simulation->reason.values = arena_copy(&simulation->arena, decision->reason.values);
     return decision->rejection;
+}
+
+static enum pawl_error given_take(struct simulation *simulation, struct bytes *value)
+{
+    return lifting_take_given(&simulation->lifting, value, &simulation->diag);
 }
 
 static enum pawl_error deploy(struct simulation *simulation)
@@ -164,6 +175,7 @@ static enum pawl_error start(struct simulation *simulation)
         message.on_conflict = ON_CONFLICT_QUEUE;
     else if (part_of(request, "onConflict").size > 0)
         return member_reject(simulation, "onConflict");
+    TRY(given_take(simulation, &message.input));
     return decide(simulation, (struct command){.kind = CMD_START, .start = message});
 }
 
@@ -191,10 +203,12 @@ static enum pawl_error report(struct simulation *simulation)
 
     /* As in the client library. */
     struct pawl_diag cause, detail;
-    if (message.turn.size > 0)
-        message.turn = turn_admit(message.turn, &simulation->arena);
-    if (message.output.size > 0 && value_check(message.output, NULL, NULL) != PAWL_OK) {
-        output_excess_describe(message.output, &cause);
+    if (message.turn.size > 0) {
+        TRY(lifting_shrink_turn(&simulation->lifting, &message.turn, &simulation->diag));
+        TRY(lifting_seal(&simulation->lifting, &message.turn, &simulation->diag));
+    }
+    if (message.output.size > 0 &&
+        lifting_take(&simulation->lifting, &message.output, &cause) != PAWL_OK) {
         (void)diag_fail(&detail, PAWL_E_LIMIT, REPORT_OUTPUT_REJECTED "%s", cause.text);
         message.outcome = REPORT_FAILED;
         message.output = bytes_of(NULL, 0);
@@ -217,6 +231,7 @@ static enum pawl_error turns(struct simulation *simulation)
     TRY(assignment_read(simulation, simulation->request, &command.save));
     command.save.sequence = number_of(simulation->request, "after");
     command.save.rules = (uint32_t)number_of(simulation->request, "rules");
+    simulation->is_answer_whole = true;
     return decide(simulation, command);
 }
 
@@ -232,7 +247,7 @@ static enum pawl_error lose(struct simulation *simulation)
 static enum pawl_error event_send(struct simulation *simulation)
 {
     const struct bytes request = simulation->request;
-    const struct msg_publish message = {
+    struct msg_publish message = {
         .namespace_name = simulation->namespace_name,
         .event = part_of(request, "event"),
         .is_for_run = bytes_equal(text_of(request, "request"), BYTES_LITERAL("signal")),
@@ -244,6 +259,7 @@ static enum pawl_error event_send(struct simulation *simulation)
         .input = part_of(request, "input")};
     if (message.event.size == 0)
         return member_reject(simulation, "event");
+    TRY(given_take(simulation, &message.input));
     return decide(simulation, (struct command){.kind = CMD_PUBLISH, .publish = message});
 }
 
@@ -261,16 +277,19 @@ static enum pawl_error control(struct simulation *simulation)
         .output = part_of(request, "output")};
     if (part_of(request, "options").size > 0)
         TRY(repair_options_set(&message, part_of(request, "options"), &simulation->diag));
+    TRY(given_take(simulation, &message.output));
+    TRY(given_take(simulation, &message.input));
     return decide(simulation, (struct command){.kind = CMD_CONTROL, .control = message});
 }
 
 static enum pawl_error finish(struct simulation *simulation)
 {
     const struct bytes error = part_of(simulation->request, "error");
-    const struct msg_finish message = {.key = text_of(simulation->request, "key"),
-                                       .outcome = error.size > 0 ? REPORT_FAILED : REPORT_COMPLETED,
-                                       .output = part_of(simulation->request, "output"),
-                                       .fault = fault_of(error)};
+    struct msg_finish message = {.key = text_of(simulation->request, "key"),
+                                 .outcome = error.size > 0 ? REPORT_FAILED : REPORT_COMPLETED,
+                                 .output = part_of(simulation->request, "output"),
+                                 .fault = fault_of(error)};
+    TRY(given_take(simulation, &message.output));
     return decide(simulation, (struct command){.kind = CMD_FINISH, .finish = message});
 }
 
@@ -315,6 +334,7 @@ static enum pawl_error target_read(struct simulation *simulation, enum request_k
     if (part_of(request, "run").size > 0 && !id128_parse(text_of(request, "run"), &target.run))
         return member_reject(simulation, "run");
 
+    simulation->is_answer_whole = kind == REQUEST_AWAIT;
     const enum pawl_error error = wf_query_with_reason(
         simulation->stage.engine, &view, RELEASE_LEVEL, kind,
         codec_encode_in(&simulation->arena, &schema_target, &target), &simulation->arena,
@@ -359,6 +379,18 @@ static enum pawl_error request_take(struct simulation *simulation)
     return member_reject(simulation, "request");
 }
 
+/* The IDs of large members depend on the namespace. */
+static enum pawl_error request_take_in(struct simulation *simulation, struct bytes namespace_name)
+{
+    simulation->diag = (struct pawl_diag){.text = ""};
+    simulation->reason = NO_REASON;
+    simulation->is_answer_whole = false;
+    simulation->lifting = (struct lifting){.namespace_name = namespace_name};
+    const enum pawl_error error = request_take(simulation);
+    lifting_done(&simulation->lifting);
+    return error;
+}
+
 static void error_pack(const struct simulation *simulation, enum pawl_error error,
                        struct buffer *out)
 {
@@ -374,12 +406,27 @@ static void error_pack(const struct simulation *simulation, enum pawl_error erro
     counted_close(map);
 }
 
-static void news_pack(const char *key, struct news *news, struct buffer *out)
+static void answer_pack(struct simulation *simulation, struct buffer *out)
 {
+    if (simulation->answer.size == 0)
+        pack_value(out, value_null);
+    else if (simulation->is_answer_whole)
+        stage_restore(&simulation->stage, simulation->answer, out);
+    else
+        summaries_pack(out, simulation->answer);
+}
+
+static void news_pack(struct stage *stage, const char *key, struct news *news, struct buffer *out)
+{
+    struct value_cursor cursor = value_cursor_of(buffer_bytes(&news->elements));
     pack_text(out, key);
     pack_array(out, news->count);
-    buffer_append(out, news->elements.data, news->elements.size);
     out->is_failed |= news->elements.is_failed;
+    for (uint32_t i = 0; i < news->count && !out->is_failed; i++) {
+        const uint8_t *element = cursor.at;
+        out->is_failed = value_skip(&cursor) != PAWL_OK;
+        stage_restore(stage, bytes_of(element, (size_t)(cursor.at - element)), out);
+    }
 
     buffer_reset(&news->elements);
     news->count = 0;
@@ -388,7 +435,7 @@ static void news_pack(const char *key, struct news *news, struct buffer *out)
 void simulation_ask(struct simulation *simulation, struct bytes text, struct buffer *response)
 {
     /* A report has an output and a turn, each of which may be too large. */
-    static const struct value_limits limits = {.bytes_max = 8 * VALUE_BYTES_MAX,
+    static const struct value_limits limits = {.bytes_max = 2 * LARGE_VALUE_BYTES_MAX,
                                                .depth_max = 2 * VALUE_DEPTH_MAX,
                                                .nodes_max = UINT32_MAX};
     struct stage *stage = &simulation->stage;
@@ -397,24 +444,27 @@ void simulation_ask(struct simulation *simulation, struct bytes text, struct buf
     simulation->diag = (struct pawl_diag){.text = ""};
     simulation->reason = NO_REASON;
 
-    enum pawl_error error = json_read(text, &limits, &request, &simulation->diag);
+    enum pawl_error error = json_read_large(text, &limits, false, &request, &simulation->diag);
     simulation->request = buffer_bytes(&request);
     if (error == PAWL_OK)
-        error = request_take(simulation);
+        error = request_take_in(simulation, simulation->namespace_name);
+    if (error == PAWL_E_CHUNKS_MISSING) /* a child in another namespace */
+        error = request_take_in(simulation, text_of(simulation->reason.values, "namespace"));
     const enum pawl_error settled = stage_settle(stage);
     error = error != PAWL_OK ? error : settled;
 
+    response->limit = LARGE_BUFFER_BYTES_MAX;
     pack_map(response, 6);
     pack_text(response, error == PAWL_OK ? "answer" : "error");
     if (error == PAWL_OK)
-        pack_value(response, simulation->answer.size > 0 ? simulation->answer : value_null);
+        answer_pack(simulation, response);
     else
         error_pack(simulation, error, response);
 
     pack_pair_unsigned(response, "now", stage->now_us / 1000);
-    news_pack("steps", &stage->steps, response);
-    news_pack("revoked", &stage->revoked, response);
-    news_pack("tasks", &stage->tasks, response);
+    news_pack(stage, "steps", &stage->steps, response);
+    news_pack(stage, "revoked", &stage->revoked, response);
+    news_pack(stage, "tasks", &stage->tasks, response);
     pack_text(response, "warnings");
     system_date_check(&simulation->system_date, simulation->request,
                       (int64_t)(stage->now_us / 1000000), response);

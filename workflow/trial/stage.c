@@ -167,8 +167,10 @@ static enum pawl_error types_serve(struct stage *stage)
         return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < stage->type_count; i++)
         names[i] = stage->types[i].name;
-    return dispatch_session_put(stage->dispatch, stage->session, names, stage->type_count,
-                                SESSION_CREDIT_MAX);
+    TRY(dispatch_session_put(stage->dispatch, stage->session, names, stage->type_count,
+                             SESSION_CREDIT_MAX));
+    dispatch_session_take_large(stage->dispatch, stage->session, true);
+    return PAWL_OK;
 }
 
 static enum pawl_error steps_dispatch(struct stage *stage)
@@ -224,7 +226,8 @@ enum pawl_error stage_advance(struct stage *stage, uint64_t until_us, bool *is_i
         if (timer.key.size == 0)
             break;
         TRY(codec_decode(&schema_timer_row, timer.value, &stage->work, &kept, NULL));
-        if (kept.kind != TIMER_REQUEST_EXPIRY && kept.kind != TIMER_EVENT_EXPIRY)
+        if (kept.kind != TIMER_REQUEST_EXPIRY && kept.kind != TIMER_EVENT_EXPIRY &&
+            kept.kind != TIMER_MEMBER)
             break;
     }
 

@@ -152,16 +152,44 @@ static void a_report_keeps_its_outcome_and_the_options_of_its_error(void **state
     assert_advance("", 4000000000, true);
 }
 
-static void an_oversized_output_is_a_failure_after_the_effect(void **state)
+static void an_invalid_output_is_a_failure_after_the_effect(void **state)
 {
     (void)state;
     (void)answer(start("{ a: { call: work } }"),
-                 text("'completed', 'output': '%s'", letters(2 * VALUE_BYTES_MAX)));
+                 text("'completed', 'output': %s0%s", series("[", 0, VALUE_DEPTH_MAX + 1),
+                      series("]", 0, VALUE_DEPTH_MAX + 1)));
     assert_advance("", 0, true);
 
     const struct bytes rejected = try_ask("'control', 'workflowId': 'w', 'action': 'retry'");
     assert_string_not_equal(string_at(part_at(rejected, "error"), "reason"), "");
     assert_string_equal(string_at(part_at(try_ask("'typo'"), "error"), "reason"), "");
+}
+
+static struct bytes first_input(struct bytes response)
+{
+    struct node_elements steps = node_elements_of(part_at(response, "steps"));
+    struct bytes step;
+    assert_true(node_element_next(&steps, &step));
+    return part_at(step, "input");
+}
+
+static void workers_and_results_get_large_values_whole(void **)
+{
+    const char *given = letters(2 * VALUE_BYTES_MAX), *made = letters(3 * VALUE_BYTES_MAX);
+    deploy("test", "{ a: { run: { workflow: { namespace: other, name: d, version: 1.0.0, "
+                   "input: { rows: \\\"${ .rows }\\\" } } } } }");
+    deploy("other", "{ a: { call: work, with: { rows: \\\"${ .rows }\\\" } } }");
+
+    const struct bytes started =
+        ask(text("'start', 'definition': 'd', 'workflowId': 'w', 'input': {'rows': '%s'}", given));
+    assert_string_equal(string_at(first_input(started), "rows"), given);
+    (void)answer(started, text("'completed', 'output': {'rows': '%s'}", made));
+
+    const struct bytes result = part_at(ask("'result', 'workflowId': 'w'"), "answer");
+    assert_string_equal(string_at(part_at(result, "output"), "rows"), made);
+    const struct bytes shown = part_at(ask("'show', 'workflowId': 'w'"), "answer");
+    assert_true(part_at(part_at(part_at(shown, "output"), "rows"), "$large").size > 0);
+    assert_advance("", 0, true);
 }
 
 static void the_timeout_of_an_assignment_ends_at_zero(void **state)
@@ -285,7 +313,8 @@ int main(void)
         TEST(the_worker_serves_any_number_of_step_types),
         TEST(the_clock_skips_expiries_and_never_runs_backwards),
         TEST(a_report_keeps_its_outcome_and_the_options_of_its_error),
-        TEST(an_oversized_output_is_a_failure_after_the_effect),
+        TEST(an_invalid_output_is_a_failure_after_the_effect),
+        TEST(workers_and_results_get_large_values_whole),
         TEST(the_timeout_of_an_assignment_ends_at_zero),
         TEST(the_systems_date_is_found_in_its_usual_forms),
         TEST(a_date_that_the_test_may_have_supplied_is_no_mistake),
