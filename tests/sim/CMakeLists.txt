@@ -19,6 +19,7 @@ add_executable(sim
   actors/clerk.c check/engine/inboxes.c ../workflow/support/inbox.c
   actors/eraser.c check/engine/erasures.c
   on_call/settler.c on_call/settlements.c on_call/withdrawer.c on_call/withdrawals.c
+  large/members.c large/uploader.c ../workflow/support/member_audit.c
   requests/requester.c
   actors/captures.c formation/check.c formation/growth.c formation/member.c formation/run.c
   actors/gatherings.c check/engine/gathered.c

@@ -26,6 +26,7 @@ enum workload_need {
     X(has_gateways, "gateways", NEEDS_NEW_NODES)                                                   \
     X(has_gatherings, "gathering", NEEDS_MENDER)                                                   \
     X(has_human_tasks, "human-tasks", NEEDS_ONE_LOG)                                               \
+    X(has_large_values, "large-values", NEEDS_NEW_NODES)                                           \
     X(has_lost_machines, "lost-machines", NEEDS_NOTHING)                                           \
     X(has_outdated_nodes, "outdated-nodes", NEEDS_ONE_LOG)                                         \
     X(has_processes, "designed-processes", NEEDS_MENDER | NEEDS_ONE_LOG)                           \

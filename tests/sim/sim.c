@@ -8,6 +8,7 @@
 #include "tests/sim/check/engine/signals.h"
 #include "tests/sim/actors/actors.h"
 #include "tests/sim/actors/definitions.h"
+#include "tests/sim/large/large.h"
 #include "tests/sim/world/rot.h"
 
 #define SECONDS(n) ((uint64_t)(n)*1000000)
@@ -91,6 +92,8 @@ static void begin_hosts(struct sim *sim)
         add_host(sim, SIM_WITHDRAWER_HOST, withdrawer_new(&sim->hosts[SIM_WITHDRAWER_HOST]));
     if (plan->has_requester)
         add_host(sim, SIM_REQUESTER_HOST, requester_new(&sim->hosts[SIM_REQUESTER_HOST]));
+    if (plan->has_large_values)
+        add_host(sim, SIM_UPLOADER_HOST, uploader_new(&sim->hosts[SIM_UPLOADER_HOST]));
     add_host(sim, index + 7, mender_new(&sim->hosts[index + 7]));
 }
 

@@ -69,6 +69,9 @@
     X(REASSIGNMENTS, "human tasks reassigned")                                                     \
     X(TASK_RELEASES, "human tasks released")                                                       \
     X(DECISIONS, "human tasks decided")                                                            \
+    X(LARGE_VALUES, "large values read back")                                                      \
+    X(LARGE_STEPS, "steps with a large value")                                                     \
+    X(SET_ASIDE, "of those, set aside")                                                            \
     X(RECEIPTS, "receipts returned")                                                               \
     X(QUOTA_STARTS, "workflows begun under a quota")                                               \
     X(BUDGET_EVENTS, "events published under a small budget")                                      \

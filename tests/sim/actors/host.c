@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "tests/sim/check/cluster/leases.h"
+#include "tests/sim/large/large.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 
@@ -69,6 +70,7 @@ void host_boot(struct host *host)
         .nodes = bytes_string(nodes),
         .name = BYTES_LITERAL(SIM_PROGRAM),
         .pid = host->index,
+        .takes_large_values = large_is_taken_by(host->sim, host->index),
         .session = host->session,
         .seed = random_u64(&host->random),
     };

@@ -8,6 +8,7 @@
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/actors/gateway.h"
 #include "tests/sim/functions/functions.h"
+#include "tests/sim/large/large.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 #include "tests/workflow/ledger/effects.h"
@@ -433,6 +434,7 @@ static void poll_send(struct polling_worker *worker)
                                   .slots = worker->slots,
                                   .held = fences_from(worker, TASK_WAITS, held),
                                   .wait_ms = worker->wait_ms,
+                                  .takes_large_values = large_is_taken_by(sim, host->index),
                                   .program = BYTES_LITERAL(SIM_PROGRAM),
                                   .pid = host->index};
     worker->poll.sent_ms = host_now_ms(host);

@@ -11,6 +11,7 @@
 #include "tests/sim/check/engine/documents.h"
 #include "tests/sim/check/engine/gathered.h"
 #include "tests/sim/check/engine/signals.h"
+#include "tests/sim/large/large.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 
@@ -270,6 +271,8 @@ static void workloads_check(struct sim *sim, uint64_t index, const struct entry 
         withdrawals_entry(sim, index, entry);
     if (!sim_has_failed(sim) && sim->plan.has_human_tasks)
         inboxes_entry(sim, index);
+    if (!sim_has_failed(sim) && sim->plan.has_large_values)
+        large_entry(sim, index, entry);
 }
 
 static void entry_committed(struct chain *chain, struct sim *sim, const struct sim_node *node,

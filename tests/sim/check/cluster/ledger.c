@@ -6,6 +6,7 @@
 #include "proto/text/json.h"
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/check/cluster/reads.h"
+#include "tests/sim/large/large.h"
 #include "tests/sim/must.h"
 #include "tests/sim/sim.h"
 
@@ -363,6 +364,7 @@ void ledger_handout(struct sim *sim, uint32_t host, struct id128 session,
     const struct msg_fence *fence = &handout->fence;
     run_limits_receive(sim, handout);
     metered_receive(sim, host, handout);
+    large_receive(sim, host, handout);
     const struct receipt receipt = {.host = host,
                                     .session = session,
                                     .fence = *fence,

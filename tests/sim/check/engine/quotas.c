@@ -9,6 +9,7 @@
 #include "workflow/rows/code/pages.h"
 #include "workflow/rows/quota.h"
 #include "workflow/rows/topic.h"
+#include "workflow/rows/values/member_row.h"
 
 typedef unsigned long long ull;
 
@@ -77,6 +78,18 @@ static size_t taken_size(const struct page *page, struct id128 run, const struct
     return is_answer && !is_sum ? value.size - 1 : 0;
 }
 
+static size_t held_size(const struct page *page, const struct row *holder)
+{
+    const struct chain *chain = &page->sim->chain;
+    struct rows_view over = {.rows = &chain->port, .snapshot = chain_snapshot(chain, page->index)};
+    const struct view view = rows_view_of(&over);
+    struct large_member member;
+    return large_member_find(&(struct changes){.view = &view, .arena = page->arena},
+                             holder->key.data + sizeof(struct id128), &member) == PAWL_OK
+               ? member.handle.size
+               : 0;
+}
+
 static void row_count(const struct page *page, enum row_table table, const struct row *row,
                       struct quota_use *use)
 {
@@ -94,8 +107,9 @@ static void row_count(const struct page *page, enum row_table table, const struc
         run.status == RUN_FORGOTTEN || !bytes_equal(run.namespace_name, space))
         return;
     use->open_count += table == TABLE_INSTANCE && run_status_is_open(run.status);
-    use->stored_bytes +=
-        (int64_t)(table == TABLE_TAKEN ? taken_size(page, link.run, row) : row->value.size);
+    use->stored_bytes += (int64_t)(table == TABLE_TAKEN    ? taken_size(page, link.run, row)
+                                   : table == TABLE_HOLDER ? held_size(page, row)
+                                                           : row->value.size);
 }
 
 static void table_count(const struct page *page, enum row_table table, struct quota_use *use)
@@ -124,6 +138,7 @@ static void count_check(const struct page *page)
     table_count(page, TABLE_VALUE, &use);
     table_count(page, TABLE_JOURNAL, &use);
     table_count(page, TABLE_TAKEN, &use);
+    table_count(page, TABLE_HOLDER, &use);
     const bool is_more = said->open_count > use.open_count || said->stored_bytes > use.stored_bytes;
     const bool is_less = said->open_count < use.open_count || said->stored_bytes < use.stored_bytes;
     if (is_more || (is_less && quota_is_counted(&page->after)))
