@@ -798,6 +798,7 @@ void wf_check(struct engine *engine, const struct view *view, struct id128 run)
     check_versions(&check);
     check_incidents(&check);
     check_journal(&check);
+    wf_check_members(&check);
     wf_check_found(&check);
     arena_done(&check.arena);
 }

@@ -21,5 +21,7 @@ static inline bool has_row(struct check *check, enum row_table table, struct byt
 
 /* Asserts that a search finds the run by its attributes, its status and its workflow ID. */
 void wf_check_found(struct check *check);
+/* Asserts that the run holds each large member that it mentions, and that those are complete. */
+void wf_check_members(struct check *check);
 
 #endif

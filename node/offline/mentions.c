@@ -6,6 +6,7 @@
 #include <search.h>
 
 #include "node/offline/backup_rows.h"
+#include "node/offline/chunk_seams.h"
 #include "proto/text/file_id.h"
 #include "proto/value/counted.h"
 #include "proto/value/value.h"
@@ -26,6 +27,7 @@ struct mention {
 struct mentions {
     struct arena arena, scratch; /* the second lasts for one row */
     void *files, *runs;          /* trees */
+    struct chunk_seams seams;
     uint32_t count;
 };
 
@@ -101,13 +103,20 @@ static enum pawl_error mention_add(struct mentions *mentions, const struct row_w
 }
 
 /* Rows embed values unchanged, so this needs none of their formats. */
-static enum pawl_error row_search(void *mentions, const struct row_write *row)
+static enum pawl_error plain_search(void *mentions, const struct row_write *row)
 {
     struct bytes path, space, id;
     for (struct bytes rest = row->value; file_path_search(&rest, &path);)
         if (file_path_split(path, &space, &id))
             TRY(mention_add(mentions, row, path, id));
     return PAWL_OK;
+}
+
+static enum pawl_error row_search(void *self, const struct row_write *row)
+{
+    struct mentions *mentions = self;
+    return row->table == TABLE_CHUNK ? chunk_seams_visit(&mentions->seams, row, plain_search, self)
+                                     : plain_search(self, row);
 }
 
 /* The names serve only a warning, so a run whose header cannot be read stays unnamed. */
@@ -182,6 +191,7 @@ enum pawl_error offline_mentions(const struct offline_options *options, struct b
     if (error == PAWL_OK)
         answer_pack(&mentions, answer_out);
 
+    chunk_seams_done(&mentions.seams);
     tdestroy(mentions.files, node_leave);
     tdestroy(mentions.runs, node_leave);
     arena_done(&mentions.scratch);

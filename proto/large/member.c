@@ -118,6 +118,15 @@ void chunk_compress(struct bytes piece, struct buffer *out)
     out->size = out->is_failed ? begin : begin + size;
 }
 
+static enum pawl_error decompress(struct bytes chunk, uint8_t *room, size_t room_bytes,
+                                  size_t *size_out)
+{
+    *size_out = ZSTD_decompress(room, room_bytes, chunk.data, chunk.size);
+    if (ZSTD_getErrorCode(*size_out) == ZSTD_error_memory_allocation)
+        return PAWL_E_NO_MEMORY;
+    return ZSTD_isError(*size_out) ? PAWL_E_INVALID : PAWL_OK;
+}
+
 enum pawl_error chunk_expand(struct bytes chunk, uint8_t *piece_out, size_t piece_bytes)
 {
     /* Padding would be stored, but count against no quota. */
@@ -125,10 +134,15 @@ enum pawl_error chunk_expand(struct bytes chunk, uint8_t *piece_out, size_t piec
         ZSTD_findFrameCompressedSize(chunk.data, chunk.size) != chunk.size)
         return PAWL_E_INVALID;
 
-    const size_t size = ZSTD_decompress(piece_out, piece_bytes, chunk.data, chunk.size);
-    if (ZSTD_getErrorCode(size) == ZSTD_error_memory_allocation)
-        return PAWL_E_NO_MEMORY;
+    size_t size;
+    TRY(decompress(chunk, piece_out, piece_bytes, &size));
     return size == piece_bytes ? PAWL_OK : PAWL_E_INVALID;
+}
+
+enum pawl_error chunk_expand_any(struct bytes chunk, uint8_t piece_out[CHUNK_PLAIN_BYTES],
+                                 size_t *piece_bytes_out)
+{
+    return decompress(chunk, piece_out, CHUNK_PLAIN_BYTES, piece_bytes_out);
 }
 
 enum pawl_error chunk_verify(struct bytes chunk, struct bytes digests, uint32_t index,

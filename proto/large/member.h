@@ -43,6 +43,9 @@ void member_id_format(const uint8_t id[MEMBER_ID_BYTES], char text_out[MEMBER_ID
 void chunk_compress(struct bytes piece, struct buffer *out);
 /* PAWL_E_INVALID unless the chunk is one frame of exactly `piece_bytes`; PAWL_E_NO_MEMORY. */
 MUST_USE enum pawl_error chunk_expand(struct bytes chunk, uint8_t *piece_out, size_t piece_bytes);
+/* The same for a reader that does not know the member's size. */
+MUST_USE enum pawl_error chunk_expand_any(struct bytes chunk, uint8_t piece_out[CHUNK_PLAIN_BYTES],
+                                          size_t *piece_bytes_out);
 /* Like chunk_expand, and also PAWL_E_INVALID if the piece does not have its digest. */
 MUST_USE enum pawl_error chunk_verify(struct bytes chunk, struct bytes digests, uint32_t index,
                                       uint8_t *piece_out, size_t piece_bytes);

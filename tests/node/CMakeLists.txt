@@ -1,5 +1,6 @@
 pawl_test(node_arrivals_test SOURCES arrivals_test.c ROOMS node)
 pawl_test(node_gather_test SOURCES gather_test.c ROOMS node)
+pawl_test(node_chunk_seams_test SOURCES chunk_seams_test.c ROOMS node)
 pawl_test(node_rivalry_test SOURCES rivalry_test.c ROOMS node)
 pawl_test(node_settings_test SOURCES settings_test.c ROOMS node)
 pawl_test(node_pages_test SOURCES pages_test.c ROOMS node)

@@ -374,3 +374,5 @@ add_test(NAME workflow_fork_of_an_unknown_outcome_test
 
 pawl_heavy(workflow_batch_renewal_test workflow_greed_test workflow_heavy_test
   workflow_human_random_test workflow_renewal_test workflow_soundness_test)
+pawl_test(workflow_members_test SOURCES values/members_test.c support/member_audit.c code/function.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow)

@@ -32,7 +32,7 @@ bool allowed_message(struct bytes reason)
     static const char reasons[] =
         "backfill-running,batch-entry-invalid,batch-entry-unknown,batch-finished,"
         "batch-not-found,batch-option-invalid,batch-settling,child-cannot-continue,"
-        "child-not-awaited,cluster-not-formed,cluster-version-too-low,"
+        "child-not-awaited,chunks-missing,cluster-not-formed,cluster-version-too-low,"
         "compensation-has-old-input,deadline-passed,definition-not-found,definition-unreleased,"
         "follows-function,fork-after-quarantine,fork-among-branches,"
         "fork-compensation-interrupted,fork-compensation-unassigned,fork-id-in-use,"

@@ -9,6 +9,9 @@ enum {
     LOOKED_AT_MAX = 100000,
 };
 
+static const enum row_table tables[] = {TABLE_READY, TABLE_SET_ASIDE};
+enum { TABLES = sizeof tables / sizeof *tables };
+
 struct page {
     struct bytes begin, end; /* keys that are still to be looked at */
     uint32_t count, looked_at;
@@ -16,12 +19,12 @@ struct page {
     bool is_done;
 };
 
-/* The oldest step of a type is the first one of some queue and priority. row: its very first. */
-static enum pawl_error oldest_find(struct query *query, struct page *page, struct row row,
-                                   struct bytes end, uint64_t *since_us_out)
+/* The oldest step of a type is the first one of some queue and priority. row: its very first in the
+ * table. It only lowers `since_us_out`. */
+static enum pawl_error oldest_find(struct query *query, struct page *page, enum row_table table,
+                                   struct row row, struct bytes end, uint64_t *since_us_out)
 {
     const struct view *view = query->rows.view;
-    *since_us_out = UINT64_MAX;
     for (size_t i = 0, found = 1; i < QUEUES_MAX && found > 0; i++) {
         struct ready_place place;
         if (!key_ready_parse(row.key, &place))
@@ -31,7 +34,7 @@ static enum pawl_error oldest_find(struct query *query, struct page *page, struc
         const struct bytes begin = key_ready_next_priority(query->arena, row.key);
         if (begin.data == NULL || end.data == NULL)
             return PAWL_E_NO_MEMORY;
-        TRY(view->scan(view->self, TABLE_READY, begin, end, 1, &row, &found));
+        TRY(view->scan(view->self, table, begin, end, 1, &row, &found));
         page->looked_at++;
     }
     return PAWL_OK;
@@ -51,22 +54,33 @@ static enum pawl_error type_add(struct query *query, struct page *page)
 {
     const struct view *view = query->rows.view;
     struct buffer *out = query->scratch;
-    struct row row;
-    size_t found;
-    uint32_t count;
-    uint64_t since_us;
-    TRY(view->scan(view->self, TABLE_READY, page->begin, page->end, 1, &row, &found));
-    page->is_done = found == 0;
+    struct row firsts[TABLES] = {};
+    struct bytes key = {};
+    for (size_t i = 0, found; i < TABLES; i++) {
+        TRY(view->scan(view->self, tables[i], page->begin, page->end, 1, &firsts[i], &found));
+        if (found > 0 && (key.size == 0 || bytes_compare(firsts[i].key, key) < 0))
+            key = firsts[i].key;
+    }
+    page->is_done = key.size == 0;
     if (page->is_done)
         return PAWL_OK;
-    struct bytes rest = row.key;
+    struct bytes rest = key;
     pack_map(out, page->now_us != 0 ? 6 : 5);
     pack_pair_string(out, "namespace", name_take(&rest));
     pack_pair_string(out, "type", name_take(&rest));
-    const struct bytes prefix = bytes_of(row.key.data, row.key.size - rest.size);
+    const struct bytes prefix = bytes_of(key.data, key.size - rest.size);
     page->begin = key_end(query->arena, prefix);
-    TRY(query_count(query, TABLE_READY, prefix, COUNTED_MAX, &count));
-    TRY(oldest_find(query, page, row, page->begin, &since_us));
+
+    uint32_t count = 0;
+    uint64_t since_us = UINT64_MAX;
+    for (size_t i = 0; i < TABLES; i++) {
+        uint32_t more;
+        if (!bytes_have_prefix(firsts[i].key, prefix))
+            continue;
+        TRY(query_count(query, tables[i], prefix, COUNTED_MAX - count, &more));
+        TRY(oldest_find(query, page, tables[i], firsts[i], page->begin, &since_us));
+        count += more;
+    }
     pack_pair_unsigned(out, "waiting", count);
     pack_text(out, "areMore");
     pack_bool(out, count >= COUNTED_MAX);

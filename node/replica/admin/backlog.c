@@ -11,7 +11,8 @@ enum { REST_US = 1000 * 1000, REST_US_PER_ROW = 500 }; /* between scans of the s
 static bool is_watched(const struct partition *partition)
 {
     const uint64_t *rows = partition->flush.row_counts;
-    return rows[TABLE_READY] + rows[TABLE_LIMIT] > 0 && role_decides(partition);
+    return rows[TABLE_READY] + rows[TABLE_SET_ASIDE] + rows[TABLE_LIMIT] > 0 &&
+           role_decides(partition);
 }
 
 static uint64_t queues_due_us(const struct partition *partition)

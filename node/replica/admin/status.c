@@ -323,7 +323,7 @@ static void put_quarantined_versions(struct buffer *out, const struct partition 
 static void put_work(struct buffer *out, const struct partition *partition)
 {
     const uint64_t *rows = partition->flush.row_counts, *events = partition->tally.events;
-    pack_pair_unsigned(out, "stepsWaiting", rows[TABLE_READY]);
+    pack_pair_unsigned(out, "stepsWaiting", rows[TABLE_READY] + rows[TABLE_SET_ASIDE]);
     pack_pair_unsigned(out, "stepsOut", rows[TABLE_HANDOUT]);
     pack_pair_unsigned(out, "incidentsWaiting", rows[TABLE_STOPPED]);
     pack_pair_unsigned(out, "stepsCompleted", events[EV_STEP_COMPLETED]);

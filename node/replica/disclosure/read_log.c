@@ -20,6 +20,7 @@ static const struct logged_kind kinds[UINT8_MAX + 1] = {
     [REQUEST_STATE] = {"state", NULL, NULL},
     [REQUEST_FOLLOW] = {"follow", NULL, NULL},
     [REQUEST_WHY] = {"why", NULL, NULL},
+    [REQUEST_CHUNK_GET] = {"value", NULL, NULL},
     [REQUEST_LIST] = {"list", "instances", NULL},
     [REQUEST_FIND] = {"list", "instances", NULL},
     [REQUEST_EVENTS] = {"events", "events", NULL},

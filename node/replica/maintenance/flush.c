@@ -66,6 +66,13 @@ static bool is_short_of_space(const struct partition *partition)
            partition->flush.free_bytes < partition->replica->options.free_bytes_low;
 }
 
+/* Only a flush measures the space, and a rejected upload causes none. */
+static bool is_watching_space(const struct partition *partition)
+{
+    return is_short_of_space(partition) ||
+           partition->flush.available_bytes < partition->replica->options.free_bytes_for_uploads;
+}
+
 /* As far as one flush goes: all of the window, or up to a common entry, or its beginning when it is
  * large. */
 static uint64_t flush_end(const struct partition *partition, uint64_t index)
@@ -184,7 +191,7 @@ void flush_due(struct partition *partition)
         begin_flush(partition, index);
     else if (window->applied_index > index)
         flush->due_us = now_us + SOON_US; /* its own log is behind */
-    else if (is_short_of_space(partition))
+    else if (is_watching_space(partition))
         begin_flush(partition, index);
     else
         flush->due_us = 0;
@@ -339,7 +346,7 @@ static void plan_next(struct partition *partition)
         plan(partition);
         if ((is_rest || flush->wanted_index > window->flushed_index) && flush->retry_us <= now_us)
             flush->due_us = now_us + 1;
-    } else if (is_short_of_space(partition) && flush->due_us == 0) {
+    } else if (is_watching_space(partition) && flush->due_us == 0) {
         flush->due_us = now_us + WATCH_US;
     }
 }

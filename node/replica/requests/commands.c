@@ -445,6 +445,11 @@ void commands_take(struct partition *partition, const struct command *command, s
             respond(partition, origin, PAWL_E_BUSY, NULL);
         return;
     }
+    if (command->kind == CMD_CHUNK_PUT && command->chunk_put.data.size > 0 &&
+        pressure_holds_uploads(partition)) {
+        respond(partition, origin, PAWL_E_BUSY, NULL);
+        return;
+    }
     if (ahead != NULL) {
         (void)wait_add(partition, command, origin);
         return;

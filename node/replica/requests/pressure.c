@@ -6,6 +6,7 @@
 
 enum {
     UNCOMMITTED_BYTES_MAX = 16 << 20,
+    UPLOADS_UNCOMMITTED_BYTES_MAX = 4 << 20,
     TIMERS_UNCOMMITTED_BYTES_MAX = 256 << 10,
     TIMERS_ASIDE_SHARES = 128,
     TIMER_BYTES_PER_PUBLISHED_BYTE = 3,
@@ -34,6 +35,13 @@ bool pressure_is_crowded(const struct partition *partition)
     const struct waiting_list *waiting = &partition->commands.waiting;
     return waiting->count > COMMANDS_WAITING_MAX / 4 ||
            waiting->bytes > COMMANDS_WAITING_BYTES_MAX / 2;
+}
+
+bool pressure_holds_uploads(const struct partition *partition)
+{
+    return partition->window.head_bytes > UPLOADS_UNCOMMITTED_BYTES_MAX ||
+           window_unflushed_bytes(partition) > partition->replica->options.window_bytes_busy / 2 ||
+           pressure_is_crowded(partition);
 }
 
 static bool holds_steps_and_timers(const struct partition *partition)

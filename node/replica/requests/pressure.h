@@ -18,6 +18,8 @@ bool pressure_is_overloaded(const struct partition *partition);
 bool pressure_holds_administration(const struct partition *partition);
 /* Long before that, what would wait aside (waiting.h) is refused: the rest is for the others. */
 bool pressure_is_crowded(const struct partition *partition);
+/* Chunks are rejected well before any other work, so that they never take its room. */
+bool pressure_holds_uploads(const struct partition *partition);
 /* From here on, and in a paused cluster, nothing is handed out and due timers wait. In a resuming
  * cluster, only the steps wait. */
 bool pressure_holds_steps(const struct partition *partition);

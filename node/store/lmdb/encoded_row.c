@@ -117,7 +117,7 @@ static struct bytes compress(struct row_codec *codec, struct bytes value)
 struct bytes encoded_row_make(struct encoded_row *row, struct bytes value, struct row_codec *codec)
 {
     assert(value.size > 0 && value.size <= BUFFER_BYTES_MAX);
-    const struct bytes body = compress(codec, value);
+    const struct bytes body = row->place.table == TABLE_CHUNK ? value : compress(codec, value);
     row->value_bytes = (uint32_t)value.size;
     row->body_bytes = (uint32_t)body.size;
     row->tail = bytes_of(body.data + parts_bytes(row), body.size - parts_bytes(row));

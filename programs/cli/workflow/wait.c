@@ -69,9 +69,9 @@ struct hindrance {
 /* What whoever waits for an end would not expect. */
 static bool is_unusual(struct bytes because)
 {
-    static const char *const all[] = {"nobody-serves", "places-taken", "workers-drained",
-                                      "workers-away",  "paused",       "queued",
-                                      "run-limit",     "delayed"};
+    static const char *const all[] = {"nobody-serves", "places-taken",    "workers-drained",
+                                      "workers-away",  "workers-too-old", "paused",
+                                      "queued",        "run-limit",       "delayed"};
     for (size_t i = 0; i < sizeof all / sizeof all[0]; i++)
         if (bytes_equal(because, bytes_string(all[i])))
             return true;

@@ -665,9 +665,9 @@ components:
       properties:
         reason:
           type: string
-          enum: [no-worker, workers-busy, workers-drained, workers-disconnected, dispatching,
-                 step-running, limit, timer, event, retry, incident, paused, yielding,
-                 child-workflow, queued, run-limit, delayed,
+          enum: [no-worker, workers-busy, workers-drained, workers-disconnected,
+                 workers-too-old, dispatching, step-running, limit, timer, event, retry, incident,
+                 paused, yielding, child-workflow, queued, run-limit, delayed,
                  compensation, failed, detached, human-task, draining,
                  unknown-outcomes, workers-too-old]
           x-from: because

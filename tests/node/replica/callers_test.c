@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "node/replica/base/mutant.h"
+#include "proto/large/member.h"
 #include "proto/messages/remote_messages.h"
 #include "proto/text/callback_token.h"
 #include "tests/node/replica/single.h"
@@ -132,6 +133,8 @@ union body {
     struct msg_limit limit;
     struct msg_quota quota;
     struct msg_receipt receipt;
+    struct msg_chunk_put chunk_put;
+    struct msg_chunk_get chunk_get;
     struct msg_serve_record serve_record;
     struct msg_batch batch;
     struct msg_credential credential;
@@ -200,6 +203,10 @@ static union body cluster_body_of(enum request_kind kind, struct id128 run)
         return (union body){.save = {.run = run, .step = 1, .sequence = 1, .value = value_null}};
     if (kind == REQUEST_TURNS)
         return (union body){.save = {.worker.id = {{4}}, .run = run, .step = 1}};
+    if (kind == REQUEST_CHUNK_PUT)
+        return (union body){.chunk_put = {.handle = value_null}};
+    if (kind == REQUEST_CHUNK_GET || kind == REQUEST_STEP_CHUNK_GET)
+        return (union body){.chunk_get = {.namespace_name = BYTES_LITERAL("default"), .run = run}};
     if (kind == REQUEST_LEAVE)
         return (union body){.leave = {.worker.id = {{3}}}};
     return (union body){.backup = {.place = {NULL, 0}}};
@@ -436,7 +443,7 @@ static void test_with_its_right_a_request_is_not_refused(void **state)
         char rights[32] = "*/read";
         if (rule->verb == VERB_LOCAL || rule->verb == VERB_ISSUE) /* see issued_test.c */
             continue;
-        if (rule->verb == VERB_SERVE)
+        if (rule->verb == VERB_SERVE || all_requests[i] == REQUEST_CHUNK_PUT)
             strcpy(rights, "serve:*");
         else if (rule->verb != VERB_NONE && rule->verb != VERB_READ)
             strcpy(rights, verb_rule(rule->verb)->text);
@@ -492,6 +499,87 @@ static void test_nobody_ends_the_step_of_another_one(void **state)
     single_attach_holder(single, 2, 1, 9, "a.work", 1, single->handouts.fences, 1);
     assert_int_equal(ask(single, 2, 9, REQUEST_REPORT, &report), PAWL_E_STALE);
     assert_int_equal(ask(single, 1, newest[1], REQUEST_REPORT, &report), PAWL_OK);
+}
+
+/* ---- large values ---- */
+
+/* A string of one chunk. */
+struct upload {
+    struct value_handle handle;
+    uint8_t digests[MEMBER_DIGESTS_BYTES_MAX];
+    struct buffer packed_handle, chunk;
+    struct msg_chunk_put put;
+};
+
+static void upload_init(struct upload *upload, const char *text)
+{
+    struct buffer member = {0};
+    *upload = (struct upload){};
+    pack_text(&member, text);
+    upload->put.digests = member_describe(BYTES_LITERAL("default"), buffer_bytes(&member),
+                                          upload->digests, &upload->handle);
+    pack_handle(&upload->packed_handle, &upload->handle);
+    chunk_compress(buffer_bytes(&member), &upload->chunk);
+    upload->put.handle = buffer_bytes(&upload->packed_handle);
+    upload->put.data = buffer_bytes(&upload->chunk);
+    buffer_done(&member);
+}
+
+static void upload_done(struct upload *upload)
+{
+    buffer_done(&upload->packed_handle);
+    buffer_done(&upload->chunk);
+}
+
+static void test_only_a_reader_or_the_worker_of_a_run_gets_its_chunks(void **state)
+{
+    struct single *single = *state;
+    struct upload upload;
+    upload_init(&upload, "a secret");
+    create(single, 1, "serve:*");
+    create(single, 2, "serve:*");
+    create(single, 3, "observe");
+    create(single, 4, "read");
+    assert_int_equal(attach_worker(single, 1, "a.work"), PAWL_OK);
+    for (uint8_t number = 2; number <= 4; number++)
+        assert_int_equal(attach(single, number), PAWL_OK);
+
+    const struct msg_start start = {.definition = BYTES_LITERAL("one"), .input = upload.put.handle};
+    assert_int_equal(ask(single, BY_NODE, 1, REQUEST_START, &start), PAWL_E_CHUNKS_MISSING);
+    assert_int_equal(ask(single, 4, 1, REQUEST_CHUNK_PUT, &upload.put), PAWL_E_FORBIDDEN);
+    assert_int_equal(ask(single, 2, 1, REQUEST_CHUNK_PUT, &upload.put), PAWL_OK);
+    assert_int_equal(ask(single, BY_NODE, 1, REQUEST_START, &start), PAWL_OK);
+
+    const struct msg_chunk_get get = {.namespace_name = BYTES_LITERAL("default"),
+                                      .run = single->handouts.run,
+                                      .id = bytes_of(upload.handle.id, MEMBER_ID_BYTES),
+                                      .fence = single->handouts.fences[0]};
+    assert_int_equal(ask(single, 4, 1, REQUEST_CHUNK_GET, &get), PAWL_OK);
+    assert_int_equal(ask(single, 3, 1, REQUEST_CHUNK_GET, &get), PAWL_E_FORBIDDEN);
+    assert_int_equal(ask(single, 1, 1, REQUEST_CHUNK_GET, &get), PAWL_E_FORBIDDEN);
+    assert_int_equal(ask(single, 1, 1, REQUEST_STEP_CHUNK_GET, &get), PAWL_OK);
+    assert_int_equal(ask(single, 2, 1, REQUEST_STEP_CHUNK_GET, &get), PAWL_E_STALE);
+    upload_done(&upload);
+}
+
+static void test_uploads_wait_for_free_space_but_starts_do_not(void **state)
+{
+    struct single *single = *state;
+    struct upload upload;
+    upload_init(&upload, "rows");
+    single->free_bytes = 500 << 20;
+    start_workflow(single);
+    single_sleep(single, 5'000'000);
+
+    const struct msg_start start = {.definition = BYTES_LITERAL("one")};
+    assert_int_equal(ask(single, BY_NODE, 1, REQUEST_CHUNK_PUT, &upload.put), PAWL_E_DISK_FULL);
+    assert_int_equal(ask(single, BY_NODE, 1, REQUEST_START, &start), PAWL_OK);
+    single_sleep(single, 2'000'000);
+
+    single->free_bytes = 600 << 20; /* an idle node notices */
+    single_sleep(single, 1'000'000);
+    assert_int_equal(ask(single, BY_NODE, 1, REQUEST_CHUNK_PUT, &upload.put), PAWL_OK);
+    upload_done(&upload);
 }
 
 #ifdef PAWL_MUTANTS
@@ -643,6 +731,8 @@ int main(void)
         TEST(test_with_its_right_a_request_is_not_refused),
         TEST(test_a_worker_serves_only_its_step_types),
         TEST(test_nobody_ends_the_step_of_another_one),
+        TEST(test_only_a_reader_or_the_worker_of_a_run_gets_its_chunks),
+        TEST(test_uploads_wait_for_free_space_but_starts_do_not),
 #ifdef PAWL_MUTANTS
         TEST(test_those_tests_see_what_they_look_for),
 #endif

@@ -39,8 +39,8 @@ static enum pawl_error scan(void *self, enum row_table table, struct bytes begin
 {
     const struct queue *queue = self;
     size_t count = 0;
-    assert_int_equal(table, TABLE_READY);
-    for (size_t i = 0; i < queue->count && count < row_max; i++)
+    assert_true(table == TABLE_READY || table == TABLE_SET_ASIDE);
+    for (size_t i = 0; table == TABLE_READY && i < queue->count && count < row_max; i++)
         if (bytes_compare(queue->keys[i], begin) >= 0 &&
             (end.data == NULL || bytes_compare(queue->keys[i], end) < 0))
             rows_out[count++] = (struct row){.key = queue->keys[i], .value = BYTES_LITERAL("")};

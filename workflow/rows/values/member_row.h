@@ -2,8 +2,8 @@
  *
  * 1. A member has one row of TABLE_MEMBER, and a row of TABLE_CHUNK for each chunk that has
  *    arrived. Chunks arrive in order, and never change.
- * 2. A run has a row of TABLE_HOLDER for each member that any of its rows mentions. An errand or an
- *    unfinished batch instead has a pin for each handle in it.
+ * 2. A run has a row of TABLE_HOLDER for each member that any of its rows mentions. An errand
+ *    instead has a pin for each of its handles.
  * 3. Only a complete member has holders or pins. A member with neither is unclaimed: it has a
  *    timer that deletes it, and counts in the `unclaimed_row` of its namespace. */
 #ifndef PAWL_WORKFLOW_ROWS_VALUES_MEMBER_ROW_H

@@ -9,6 +9,7 @@
 #include "proto/reasons/reasons.h"
 #include "proto/repairs/repair_options.h"
 #include "proto/value/counted.h"
+#include "proto/value/handle.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/filter/filter.h"
 #include "workflow/run/decision/audit.h"
@@ -197,6 +198,16 @@ static enum pawl_error options_check(struct decide *decide, const struct msg_bat
         return option_reject(decide, "effect", "settle needs the effect done or none");
     if (is_settle && control->selects_notes && control->effect != EFFECT_NONE)
         return option_reject(decide, "notes", "notes are settled with the effect none");
+
+    /* The batch outlives the hour for which chunks wait, and belongs to no run that holds them. */
+    if (value_has_handle(control->input) || value_has_handle(control->output) ||
+        value_has_handle(control->variables))
+        return wf_reject(
+            decide, PAWL_E_LIMIT,
+            REASON_WITH(decide->arena, VALUE_TOO_LARGE, named_number("limit", VALUE_BYTES_MAX)),
+            "a value of a batch can have at most %zu bytes; no batch was started; repair each "
+            "workflow by itself",
+            VALUE_BYTES_MAX);
 
     struct pawl_diag diag;
     const struct repair_option *misplaced =

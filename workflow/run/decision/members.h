@@ -26,7 +26,7 @@ MUST_USE enum pawl_error wf_members_hold(struct decide *decide, struct run *run,
 /* Deletes a row of TABLE_HOLDER, if it still exists. */
 MUST_USE enum pawl_error wf_holder_delete(struct decide *decide, struct bytes key);
 
-/* For a value in a row that belongs to no run. Each pin needs exactly one unpin. */
+/* For the value of an errand, which belongs to no run. Each pin needs exactly one unpin. */
 MUST_USE enum pawl_error wf_members_pin(struct decide *decide, struct bytes namespace_name,
                                         struct bytes value);
 MUST_USE enum pawl_error wf_members_unpin(struct decide *decide, struct bytes value);

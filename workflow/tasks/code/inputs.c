@@ -2,6 +2,7 @@
 
 #include "proto/messages/fence_text.h"
 #include "proto/value/counted.h"
+#include "proto/value/handle.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
@@ -203,7 +204,7 @@ static enum pawl_error inputs_limit(struct decide *decide, struct run *run, stru
         }
         TRY(error);
 
-        bytes += value.size;
+        bytes += value_whole_size(value);
         if (i == OFFER_INPUTS_MAX || (i > 0 && bytes > OFFER_BYTES_MAX))
             inputs->count = i;
     }

@@ -309,6 +309,32 @@ static enum pawl_error settlement_apply(struct decide *decide, struct run *run,
     return wf_operation_settle(decide, run, command->settled_id, command->effect);
 }
 
+static size_t handle_count(struct bytes value)
+{
+    struct value_cursor cursor = value_cursor_of(value);
+    size_t count = 0;
+    while (handle_next(&cursor, &(struct value_handle){}))
+        count++;
+    return count;
+}
+
+static enum pawl_error large_reject(struct decide *decide)
+{
+    return code_turn_reject(decide, "only the arguments of a step or a child, the output and the "
+                                    "next run's input can have more than 1 MiB");
+}
+
+static enum pawl_error handles_check(struct decide *decide, const struct code_command *command,
+                                     struct bytes event)
+{
+    const size_t count = handle_count(event);
+    const bool has_payload = command->kind == COMMAND_STEP || command->kind == COMMAND_CHILD ||
+                             command->kind == COMMAND_RETURN || command->kind == COMMAND_CONTINUE;
+    return count == 0 || (has_payload && count == handle_count(command->value))
+               ? PAWL_OK
+               : large_reject(decide);
+}
+
 /* Replaces `event` if the turn is to record another one. */
 static enum pawl_error command_apply(struct decide *decide, struct run *run, struct bytes *event,
                                      size_t offset, struct postponed *postponed)
@@ -317,6 +343,7 @@ static enum pawl_error command_apply(struct decide *decide, struct run *run, str
     struct code_command command;
     TRY(code_command_read(decide, run, *event, &command));
     if (run->reliving == NULL) {
+        TRY(handles_check(decide, &command, *event));
         TRY(output_admit(decide, run, &command, event));
         TRY(code_command_permit(decide, run, &command));
     }
@@ -524,6 +551,9 @@ static enum pawl_error turn_apply(struct decide *decide, struct run *run, struct
     if (node_elements_of(turn.events).left == 0 && turn.uncaught.size == 0)
         return code_turn_reject(decide, "a turn needs at least one event");
 
+    if (value_has_handle(turn.state) || value_has_handle(turn.memo))
+        return large_reject(decide);
+
     TRY(rules_choose(decide, run, turn.rules));
     TRY(state_set(decide, run, &turn));
     code->turn_count++;
@@ -647,7 +677,7 @@ static enum pawl_error page_find(struct decide *decide, const struct run *run, u
         if (error != PAWL_E_NOT_LOADED)
             TRY(error == PAWL_E_NOT_FOUND ? PAWL_E_CORRUPT : error);
         result = error != PAWL_OK ? error : result;
-        bytes += error == PAWL_OK ? row->size : average;
+        bytes += error == PAWL_OK ? value_whole_size(*row) : average;
     }
     return result;
 }

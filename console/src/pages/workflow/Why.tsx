@@ -39,6 +39,7 @@ const EXPLANATIONS: Partial<Record<Wait['reason'], Explanation>> = {
   'workers-busy': { title: 'Workers are busy', tone: 'warning', page: 'workers' },
   'workers-drained': { title: 'Workers are drained', tone: 'warning', page: 'workers' },
   'workers-disconnected': { title: 'Workers are disconnected', tone: 'warning', page: 'workers' },
+  'workers-too-old': { title: 'Workers need an upgrade', tone: 'warning', page: 'workers' },
   limit: { title: 'Held back by a limit', tone: 'warning', page: 'limits' },
   retry: { title: 'Waiting to retry', tone: 'warning', operations: ['retry'] },
   paused: { title: 'Paused', tone: 'warning', operations: ['resume'] },
