@@ -139,6 +139,20 @@ static enum pawl_error scheduling_decode(const struct msg_request *request, stru
     return codec_decode(&schema_limit_act, request->body, arena, &out->limit, NULL);
 }
 
+static enum pawl_error retention_decode(const struct msg_request *request, struct arena *arena,
+                                        struct command *out)
+{
+    out->kind = CMD_RETAIN;
+    return codec_decode(&schema_retention, request->body, arena, &out->retention, NULL);
+}
+
+static enum pawl_error publish_decode(const struct msg_request *request, struct arena *arena,
+                                      struct command *out)
+{
+    out->kind = CMD_PUBLISH;
+    return codec_decode(&schema_publish, request->body, arena, &out->publish, NULL);
+}
+
 static enum pawl_error body_decode(struct replica *replica, const struct msg_request *request,
                                    const struct client_connection *connection, struct command *out)
 {
@@ -194,8 +208,7 @@ static enum pawl_error body_decode(struct replica *replica, const struct msg_req
     case REQUEST_RETENTION_SET:
     case REQUEST_RETENTION_SET_FAILED:
     case REQUEST_RETENTION_SUSPEND:
-        out->kind = CMD_RETAIN;
-        return codec_decode(&schema_retention, request->body, arena, &out->retention, NULL);
+        return retention_decode(request, arena, out);
     case REQUEST_PUBLISH:
     case REQUEST_PUBLISH_AT:
     case REQUEST_SIGNAL:

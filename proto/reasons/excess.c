@@ -7,15 +7,6 @@
 
 enum { LABEL_BYTES_MAX = 128 };
 
-void output_excess_describe(struct bytes output, struct pawl_diag *description_out)
-{
-    if (output.size <= VALUE_BYTES_MAX && value_check(output, NULL, description_out) != PAWL_OK)
-        return;
-
-    (void)diag_fail(description_out, PAWL_E_LIMIT, "it has %zu bytes, which is more than %zu bytes",
-                    output.size, VALUE_BYTES_MAX);
-}
-
 const char *command_payload_key(struct bytes command)
 {
     if (bytes_equal(command, BYTES_LITERAL("step")) || bytes_equal(command, BYTES_LITERAL("child")))

@@ -5,8 +5,6 @@
 #include "proto/base/arena.h"
 #include "proto/base/error.h"
 
-/* Describes an output that value_check rejects. */
-void output_excess_describe(struct bytes output, struct pawl_diag *description_out);
 /* Returns the member of a function's command that can be a large value, or NULL. */
 const char *command_payload_key(struct bytes command);
 /* Appends the command `return` of a function whose output cannot be stored. */

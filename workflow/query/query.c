@@ -418,6 +418,15 @@ static enum pawl_error list_query(struct query *query, enum request_kind kind, s
 }
 
 /* A run that is named by its own id is looked for in all namespaces, if none is given. */
+static enum pawl_error chunk_scope_read(enum request_kind kind, struct bytes body,
+                                        struct arena *arena, struct bytes *namespace_out)
+{
+    struct msg_chunk_get get;
+    TRY(codec_decode(&schema_chunk_get, body, arena, &get, NULL));
+    *namespace_out = chunk_get_scope(kind, &get);
+    return PAWL_OK;
+}
+
 enum pawl_error wf_query_scope(enum request_kind kind, struct bytes body, struct arena *arena,
                                struct bytes *namespace_out)
 {
@@ -469,9 +478,7 @@ enum pawl_error wf_query_scope(enum request_kind kind, struct bytes body, struct
         *namespace_out = tasks.namespace_name;
         is_one = tasks.id.size > 0;
     } else if (schema == &schema_chunk_get) {
-        struct msg_chunk_get get;
-        TRY(codec_decode(schema, body, arena, &get, NULL));
-        *namespace_out = chunk_get_scope(kind, &get);
+        TRY(chunk_scope_read(kind, body, arena, namespace_out));
     } else if (schema == &schema_incidents) {
         TRY(codec_decode(schema, body, arena, &incidents, NULL));
         *namespace_out = incidents.namespace_name;

@@ -7,7 +7,6 @@
 #include "proto/messages/fence_text.h"
 #include "proto/messages/peer_messages.h"
 #include "proto/messages/remote_messages.h"
-#include "proto/reasons/excess.h"
 #include "proto/reasons/reasons.h"
 #include "proto/repairs/repair_options.h"
 #include "proto/text/json.h"

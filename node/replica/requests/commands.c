@@ -367,8 +367,8 @@ static enum pawl_error wait_for_rows(struct partition *partition, struct waiting
                : PAWL_E_NO_MEMORY;
 }
 
-/* The key of an event's ID, a topic or a holder can depend on a generated run ID or on the time. An attempt
- * with other random bits would then miss another row, again and again. */
+/* The key of an event's ID, a topic or a holder can depend on a generated run ID or on the time.
+ * An attempt with other random bits would then miss another row, again and again. */
 static bool must_keep_chance(const struct memory_reader *reader)
 {
     for (size_t i = 0; i < reader->missing_count; i++)

@@ -1,8 +1,8 @@
 /* Steps: the calls that workers run, or other runs (child.c).
  *
- * 1. A step is ready (it has a row in TABLE_READY or TABLE_SET_ASIDE), out (a row in TABLE_HANDOUT, under its fence
- * and session), or over. It gets a row of its own when it is over: until then it is in the header
- * of its run, which is read and written with it anyway.
+ * 1. A step is ready (it has a row in TABLE_READY or TABLE_SET_ASIDE), out (a row in
+ * TABLE_HANDOUT, under its fence and session), or over. It gets a row of its own when it is over:
+ * until then it is in the header of its run, which is read and written with it anyway.
  * 2. A hand-out is recorded in the decision that makes it and leaves when that is committed.
  * 3. The attempt rises with every hand-out that follows a lost lease or a retry; the idempotency
  * key stays.
