@@ -659,7 +659,7 @@ static void test_only_the_payloads_of_a_turn_can_be_large(void **)
         {START, ", 'state': '@a'"},
         {START, ", 'memo': '@a'"},
         {START COMMAND("'fail', 'error': {'title': 'no', 'data': '@a'}"), ""},
-        {START COMMAND("'attributes', 'value': {'rows': '@a'}"), ""},
+        {START COMMAND("'attributes', 'values': {'rows': '@a'}"), ""},
     };
     function_start();
     for (size_t i = 0; i < sizeof turns / sizeof *turns; i++) {
