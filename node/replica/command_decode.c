@@ -1,6 +1,7 @@
 #include "node/replica/command_decode.h"
 
 #include "node/replica/base/partition.h"
+#include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/remote.h"
 #include "proto/repairs/repair_options.h"
 #include "proto/text/callback_token.h"

@@ -6,6 +6,7 @@
 #include "node/replica/base/partition.h"
 #include "node/replica/follow/wakes.h"
 #include "node/replica/io/loads.h"
+#include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/progress.h"
 #include "node/replica/sessions/remote.h"
 

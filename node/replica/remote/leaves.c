@@ -5,6 +5,7 @@
 
 #include "node/replica/base/partition.h"
 #include "node/replica/requests/commands.h"
+#include "node/replica/sessions/callers.h"
 
 enum { DEPARTURES_MAX = 4 * REMOTE_WORKERS_MAX };
 

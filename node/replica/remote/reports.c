@@ -5,6 +5,7 @@
 
 #include "node/replica/base/partition.h"
 #include "node/replica/requests/commands.h"
+#include "node/replica/sessions/callers.h"
 #include "proto/messages/fence_text.h"
 #include "proto/value/counted.h"
 

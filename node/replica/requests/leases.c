@@ -15,6 +15,7 @@
 #include "node/replica/requests/defects.h"
 #include "node/replica/requests/outcomes.h"
 #include "node/replica/sessions/attaching.h"
+#include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/handouts.h"
 #include "node/replica/sessions/heartbeats.h"
 #include "node/replica/sessions/progress.h"

@@ -138,6 +138,36 @@ enum pawl_error caller_permit_read(const struct credential_row *by, uint8_t requ
     return caller_permit(by, verb, namespace_name, none, diag);
 }
 
+/* The end of every remote session's ID. Another session that happens to end so only gets more
+ * time from a new leader. */
+static const uint8_t id_mark[] = {'h', 't', 't', 'p'};
+
+struct id128 remote_session_id(const struct replica *replica,
+                               const struct client_connection *connection,
+                               const struct msg_remote_worker *worker)
+{
+    struct id128 id = caller_worker_session(replica, connection,
+                                            namespace_session(worker->namespace_name, worker->id));
+    memcpy(id.byte + sizeof id.byte - sizeof id_mark, id_mark, sizeof id_mark);
+    return id;
+}
+
+struct id128 remote_sender_id(const struct replica *replica,
+                              const struct client_connection *connection,
+                              struct msg_remote_worker sender)
+{
+    if (id128_is_none(sender.id))
+        return connection->session;
+    if (sender.namespace_name.size == 0)
+        sender.namespace_name = BYTES_LITERAL("default");
+    return remote_session_id(replica, connection, &sender);
+}
+
+bool remote_is_session_id(struct id128 id)
+{
+    return memcmp(id.byte + sizeof id.byte - sizeof id_mark, id_mark, sizeof id_mark) == 0;
+}
+
 /* A fence counts only with the session to which it was assigned. */
 static enum pawl_error session_stamp(struct partition *partition, uint64_t connection,
                                      struct bytes body, struct job *job)

@@ -11,6 +11,7 @@
 
 #include "node/replica/sessions/connections.h"
 #include "proto/messages/credential.h"
+#include "proto/messages/remote_messages.h"
 
 struct job;
 struct partition;
@@ -31,6 +32,15 @@ struct id128 caller_session(const struct replica *replica,
 /* The same for an HTTP worker, which keeps its session with every credential of its subject. */
 struct id128 caller_worker_session(const struct replica *replica,
                                    const struct client_connection *connection, struct id128 drawn);
+
+struct id128 remote_session_id(const struct replica *replica,
+                               const struct client_connection *connection,
+                               const struct msg_remote_worker *worker);
+/* The same, but returns the connection's own session if there is no worker ID. */
+struct id128 remote_sender_id(const struct replica *replica,
+                              const struct client_connection *connection,
+                              struct msg_remote_worker sender);
+bool remote_is_session_id(struct id128 id);
 
 /* PAWL_E_UNAUTHENTICATED, PAWL_E_FORBIDDEN: diag says what is missing. */
 MUST_USE enum pawl_error caller_permit(const struct credential_row *by, enum verb verb,

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "node/replica/base/partition.h"
+#include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/handouts.h"
 #include "node/replica/sessions/remote.h"
 #include "node/replica/sessions/sessions.h"

@@ -12,37 +12,7 @@ enum {
     TICK_US = 50000,
 };
 
-/* The end of every remote session's ID. Another session that happens to end so only gets more
- * time from a new leader. */
-static const uint8_t id_mark[] = {'h', 't', 't', 'p'};
-
-/* ---- identity and lease ---- */
-
-struct id128 remote_session_id(const struct replica *replica,
-                               const struct client_connection *connection,
-                               const struct msg_remote_worker *worker)
-{
-    struct id128 id = caller_worker_session(replica, connection,
-                                            namespace_session(worker->namespace_name, worker->id));
-    memcpy(id.byte + sizeof id.byte - sizeof id_mark, id_mark, sizeof id_mark);
-    return id;
-}
-
-struct id128 remote_sender_id(const struct replica *replica,
-                              const struct client_connection *connection,
-                              struct msg_remote_worker sender)
-{
-    if (id128_is_none(sender.id))
-        return connection->session;
-    if (sender.namespace_name.size == 0)
-        sender.namespace_name = BYTES_LITERAL("default");
-    return remote_session_id(replica, connection, &sender);
-}
-
-bool remote_is_session_id(struct id128 id)
-{
-    return memcmp(id.byte + sizeof id.byte - sizeof id_mark, id_mark, sizeof id_mark) == 0;
-}
+/* ---- the lease ---- */
 
 uint32_t remote_lease_ms(const struct partition *partition)
 {

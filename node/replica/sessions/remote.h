@@ -50,15 +50,6 @@ struct remote_worker {
     struct remote_poll poll;
 };
 
-struct id128 remote_session_id(const struct replica *replica,
-                               const struct client_connection *connection,
-                               const struct msg_remote_worker *worker);
-/* The same, but returns the connection's own session if there is no worker ID. */
-struct id128 remote_sender_id(const struct replica *replica,
-                              const struct client_connection *connection,
-                              struct msg_remote_worker sender);
-bool remote_is_session_id(struct id128 id);
-
 /* The lease that workers are told. No leader waits for less. */
 uint32_t remote_lease_ms(const struct partition *partition);
 void remote_lease_renew(struct partition *partition, struct client_session *session);

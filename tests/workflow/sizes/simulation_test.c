@@ -37,9 +37,10 @@ static struct bytes ask(const char *members)
 
 static void deploy(const char *space, const char *tasks)
 {
-    (void)ask(text("'deploy', 'definition': 'document: { dsl: 1.0.3, namespace: %s, name: d, "
-                   "version: 1.0.0, metadata: { pawl: { defaults: safe } } }\\ndo: [ %s ]'",
-                   space, tasks));
+    (void)ask(text(
+        "'deploy', 'definition': 'document: { dsl: 1.0.3, namespace: %s, name: d, "
+        "version: 1.0.0, metadata: { pawl: { defaults: safe, runBy: [ test ] } } }\\ndo: [ %s ]'",
+        space, tasks));
 }
 
 /* The first deployment sets the namespace. */

@@ -1,7 +1,7 @@
 #include "workflow/run/recovery/handler.h"
 
 #include "workflow/rows/mutant.h"
-#include "workflow/run/decision/fault_summary.h"
+#include "workflow/run/recovery/fault_summary.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/outcome.h"

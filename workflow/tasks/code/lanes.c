@@ -4,10 +4,10 @@
 
 #include "proto/base/array.h"
 #include "workflow/run/decision/decision.h"
-#include "workflow/run/decision/fault_summary.h"
 #include "workflow/run/events/listen.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/family.h"
+#include "workflow/run/recovery/fault_summary.h"
 #include "workflow/run/recovery/freeze.h"
 #include "workflow/run/recovery/halt.h"
 #include "workflow/run/recovery/handled.h"

@@ -1,4 +1,4 @@
-#include "workflow/run/decision/fault_summary.h"
+#include "workflow/run/recovery/fault_summary.h"
 
 #include <string.h>
 

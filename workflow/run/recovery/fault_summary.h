@@ -1,6 +1,6 @@
 /* The text by which an incident or `why` names an error. */
-#ifndef PAWL_WORKFLOW_RUN_DECISION_FAULT_SUMMARY_H
-#define PAWL_WORKFLOW_RUN_DECISION_FAULT_SUMMARY_H
+#ifndef PAWL_WORKFLOW_RUN_RECOVERY_FAULT_SUMMARY_H
+#define PAWL_WORKFLOW_RUN_RECOVERY_FAULT_SUMMARY_H
 
 #include "proto/base/arena.h"
 #include "workflow/run/decision/decide.h"
