@@ -26,21 +26,21 @@ struct evaluation {
 static void evaluation_init(struct evaluation *evaluation, struct rule_run *run, struct bytes data,
                             enum checking checking, struct pawl_diag *diag)
 {
-    *evaluation =
-        (struct evaluation){.run = run,
-                            .diag = diag,
-                            .context = {.input = data,
-                                        .variables = evaluation->variables,
-                                        .arena = run->scratch,
-                                        .zones = &evaluation->zones,
-                                        .fuel = &run->fuel,
-                                        .arena_bytes_max = run->scratch->limit,
-                                        .output_bytes_max = LARGE_VALUE_BYTES_MAX,
-                                        .now_us = run->input->now_us,
-                                        .doubts = checking == CHECKED ? &evaluation->doubts : NULL},
-                            .variables = {[VARIABLE_MESSAGE] = run->input->description,
-                                          [VARIABLE_EVENT] = run->input->event},
-                            .zones.zones = zones_installed()};
+    *evaluation = (struct evaluation){
+        .run = run,
+        .diag = diag,
+        .context = {.input = data,
+                    .variables = evaluation->variables,
+                    .arena = run->scratch,
+                    .zones = &evaluation->zones,
+                    .fuel = &run->fuel,
+                    .arena_bytes_max = HEAVY_ARENA_MAX + run->extra_bytes,
+                    .output_bytes_max = EXPRESSION_OUTPUT_MAX + run->extra_bytes,
+                    .now_us = run->input->now_us,
+                    .doubts = checking == CHECKED ? &evaluation->doubts : NULL},
+        .variables = {[VARIABLE_MESSAGE] = run->input->description,
+                      [VARIABLE_EVENT] = run->input->event},
+        .zones.zones = zones_installed()};
 }
 
 /* ---- explanations ---- */

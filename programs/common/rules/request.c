@@ -184,11 +184,12 @@ static bool is_exactly_right(const struct rule_run *run, const struct in_rule *r
 struct rule_run rule_run_of(const struct rule_input *input, struct arena *scratch)
 {
     /* Passing a large message on to a start measures and copies it a few times. */
-    const size_t large_bytes = input->data.size > VALUE_BYTES_MAX ? input->data.size : 0;
-    scratch->limit = HEAVY_ARENA_MAX + 4 * large_bytes;
+    const size_t extra = input->data.size > VALUE_BYTES_MAX ? 4 * input->data.size : 0;
+    if (extra > 0)
+        scratch->limit = HEAVY_ARENA_MAX + extra;
 
     return (struct rule_run){
-        .input = input, .scratch = scratch, .fuel = HEAVY_FUEL + 4 * (uint64_t)large_bytes};
+        .input = input, .scratch = scratch, .fuel = HEAVY_FUEL + extra, .extra_bytes = extra};
 }
 
 enum pawl_error rule_test(struct rule_run *run, const struct in_rule *rule, bool *is_match_out,

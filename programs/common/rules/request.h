@@ -48,10 +48,11 @@ MUST_USE enum pawl_error request_build(const struct rule_input *input, struct ar
 struct rule_run {
     const struct rule_input *input; /* its rules are ignored */
     struct arena *scratch;
-    uint64_t fuel;    /* for all rules together */
+    uint64_t fuel;      /* for all rules together */
+    size_t extra_bytes; /* by which a large message raises the limits on memory and outputs */
     bool is_doubtful; /* the error is a doubtful value, which a corrected rule may be able to use */
 };
-/* Sets the limit of `scratch`, which grows with a large message, as the fuel does. */
+/* Raises the limit of `scratch` for a large message. */
 struct rule_run rule_run_of(const struct rule_input *input, struct arena *scratch);
 MUST_USE enum pawl_error rule_test(struct rule_run *run, const struct in_rule *rule,
                                    bool *is_match_out, struct pawl_diag *diag);

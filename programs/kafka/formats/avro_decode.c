@@ -259,7 +259,8 @@ enum pawl_error avro_decode(const struct avro_type *type, struct bytes encoded,
                             const char *type_field, struct buffer *out, struct pawl_diag *diag)
 {
     /* A few bytes can stand for any number of nulls, so the limit grows with the record. */
-    const size_t bytes_max = VALUE_BYTES_MAX + EXPANSION_MAX * encoded.size;
+    const size_t expanded = EXPANSION_MAX * encoded.size;
+    const size_t bytes_max = expanded > VALUE_BYTES_MAX ? expanded : VALUE_BYTES_MAX;
     struct value_limits limits = value_limits_large;
     limits.bytes_max = bytes_max < limits.bytes_max ? bytes_max : limits.bytes_max;
 

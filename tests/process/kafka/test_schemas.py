@@ -78,7 +78,7 @@ def test_records_of_confluents_serializers_and_unusable_ones(test: Test, is_real
             (loop, 'Loop'),
             (schema([{'type': 'fixed', 'name': 'twice', 'size': n} for n in (1, 2)]), 'twice'),
             (schema({'type': 'int', 'doc': 'x' * 5_000_000}), 'larger than 4 MiB'),
-            (schema({'type': 'array', 'items': 'null'}), 'more than 1048')], 100):
+            (schema({'type': 'array', 'items': 'null'}), 'more than 1048576 bytes')], 100):
         registry.answer(schema_id, answer)
         unusable.append((prefixed(schema_id, b'\x80\x80\x80\x80\x10'), reason))
     lagging = iter([MISSING, schema('int')])
