@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 
-#include "programs/common/shell/described.h"
 #include "programs/common/shell/print.h"
 #include "proto/reasons/details.h"
 #include "proto/reasons/legacy.h"

@@ -8,7 +8,6 @@
 #include "programs/cli/workflow/commands.h"
 #include "programs/cli/workflow/loops.h"
 #include "programs/cli/workflow/wait.h"
-#include "programs/common/shell/described.h"
 #include "programs/common/shell/json_given.h"
 #include "programs/common/shell/target.h"
 #include "proto/base/limits.h"

@@ -48,6 +48,11 @@ void answer_json_print(const struct arguments *arguments, enum api_schema schema
 void answer_map_print(enum api_schema schema, struct bytes answer);
 /* Prints a hint to standard error. Accepts NULL. */
 void hint_print(const char *hint);
+/* Appends a value as compact JSON, except that a summary becomes a description such as
+ * <array of 200,000 items, 46 MiB, ID 3fa9...>. That is no JSON, so it cannot be sent back. */
+void described_json_write(struct bytes value, struct buffer *out);
+/* Prints how to download the large members of an answer, if it has any. */
+void download_hint_print(struct bytes answer);
 
 /* A map without some of its pairs, appended to out; keys end with NULL. */
 void map_without(struct bytes map, const char *const *keys, struct buffer *out);
