@@ -147,13 +147,6 @@ static enum pawl_error retention_decode(const struct msg_request *request, struc
     return codec_decode(&schema_retention, request->body, arena, &out->retention, NULL);
 }
 
-static enum pawl_error publish_decode(const struct msg_request *request, struct arena *arena,
-                                      struct command *out)
-{
-    out->kind = CMD_PUBLISH;
-    return codec_decode(&schema_publish, request->body, arena, &out->publish, NULL);
-}
-
 static enum pawl_error body_decode(struct replica *replica, const struct msg_request *request,
                                    const struct client_connection *connection, struct command *out)
 {
