@@ -75,7 +75,9 @@ static enum pawl_error core_open(struct pawl *pawl, const struct pawl_options *o
         return diag_fail(diag, PAWL_E_INTERNAL, "cannot initialize the random number generator");
     randombytes_buf(&core.session, sizeof core.session);
     randombytes_buf(&core.seed, sizeof core.seed);
-    return client_new(&core, handle_now_ms(), &pawl->core, diag);
+    TRY(client_new(&core, handle_now_ms(), &pawl->core, diag));
+    client_set_login(pawl->core, pawl->login);
+    return PAWL_OK;
 }
 
 /* Signals belong to the program, so the library's thread takes none. */
@@ -164,7 +166,7 @@ static enum pawl_error label_check(const char *text, const char *what, struct pa
 }
 
 static enum pawl_error open_with(const struct pawl_options *options, const struct access *access,
-                                 uint64_t forward_to, struct pawl **pawl_out,
+                                 uint64_t forward_to, struct id128 login, struct pawl **pawl_out,
                                  struct pawl_diag *diag)
 {
     TRY(label_check(options->name, "name", diag));
@@ -178,6 +180,7 @@ static enum pawl_error open_with(const struct pawl_options *options, const struc
     pthread_mutex_init(&pawl->transfers.download_gate, NULL);
     pawl->timeout_ms = options->timeout_ms != 0 ? options->timeout_ms : TIMEOUT_MS_DEFAULT;
     pawl->loop = options->loop;
+    pawl->login = login;
     scope_init(pawl, pawl);
     enum pawl_error error = keys_take(pawl, access, diag);
     if (error == PAWL_OK)
@@ -214,7 +217,7 @@ static enum pawl_error access_take(struct pawl_options *options, struct access *
     return PAWL_OK;
 }
 
-static enum pawl_error open_as(const struct pawl_options *given, bool is_raw,
+static enum pawl_error open_as(const struct pawl_options *given, bool is_raw, struct id128 login,
                                struct pawl **pawl_out, struct pawl_diag *diag)
 {
     struct pawl_options options = {.size = sizeof options};
@@ -223,7 +226,7 @@ static enum pawl_error open_as(const struct pawl_options *given, bool is_raw,
     TRY(options_take(&options, sizeof options, given, diag));
     enum pawl_error error = access_take(&options, &access, diag);
     if (error == PAWL_OK)
-        error = open_with(&options, &access, 0, pawl_out, diag);
+        error = open_with(&options, &access, 0, login, pawl_out, diag);
     if (error == PAWL_OK)
         (*pawl_out)->is_raw = is_raw;
     sodium_memzero(&access, sizeof access);
@@ -233,13 +236,19 @@ static enum pawl_error open_as(const struct pawl_options *given, bool is_raw,
 enum pawl_error pawl_open(const struct pawl_options *options, struct pawl **pawl_out,
                           struct pawl_diag *diag)
 {
-    return open_as(options, false, pawl_out, diag);
+    return open_as(options, false, (struct id128){}, pawl_out, diag);
 }
 
 enum pawl_error handle_open_raw(const struct pawl_options *options, struct pawl **pawl_out,
                                 struct pawl_diag *diag)
 {
-    return open_as(options, true, pawl_out, diag);
+    return open_as(options, true, (struct id128){}, pawl_out, diag);
+}
+
+enum pawl_error handle_open_login(const struct pawl_options *options, struct id128 login,
+                                  struct pawl **pawl_out, struct pawl_diag *diag)
+{
+    return open_as(options, true, login, pawl_out, diag);
 }
 
 enum pawl_error handle_open_member(const struct pawl_options *options, uint64_t node,
@@ -256,18 +265,12 @@ enum pawl_error handle_open_member(const struct pawl_options *options, uint64_t 
         const bool is_socket = access.socket[0] != '\0';
         own.nodes = is_socket ? access.socket : address;
         access.members[0] = '\0';
-        error = open_with(&own, &access, is_socket ? node : 0, pawl_out, diag);
+        error = open_with(&own, &access, is_socket ? node : 0, (struct id128){}, pawl_out, diag);
     }
     if (error == PAWL_OK)
         (*pawl_out)->is_raw = true;
     sodium_memzero(&access, sizeof access);
     return error;
-}
-
-void handle_set_login(struct pawl *pawl, struct id128 login)
-{
-    assert(pawl->loop != NULL);
-    client_set_login(pawl->core, login);
 }
 
 bool handle_had_legacy_names(const struct pawl *pawl)

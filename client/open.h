@@ -16,9 +16,10 @@ enum pawl_error handle_open_member(const struct pawl_options *options, uint64_t 
                                    const char *address, struct pawl **pawl_out,
                                    struct pawl_diag *diag);
 
-/* Ties the handle to a browser session: after that has logged out, the nodes reject the handle.
- * The handle must belong to a loop, which has not run since the handle was opened. */
-void handle_set_login(struct pawl *pawl, struct id128 login);
+/* Like handle_open_raw, and ties the handle to a browser session: after that has logged out, the
+ * nodes reject the handle. `login` may be none. */
+enum pawl_error handle_open_login(const struct pawl_options *options, struct id128 login,
+                                  struct pawl **pawl_out, struct pawl_diag *diag);
 
 /* Returns whether release 0.8.0 printed legacy names for the handle's caller. That is false until a
  * node has answered. */

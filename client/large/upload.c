@@ -22,6 +22,10 @@ static bool chunk_put(struct transfer *transfer, const struct msg_chunk_put *put
                       uint32_t *next_out)
 {
     struct pawl_answer *answer = transfer_ask(transfer, REQUEST_CHUNK_PUT, put);
+    if (transfer->outcome.error == PAWL_E_UNSUPPORTED) /* the leader does not know the request */
+        transfer_fail(transfer, PAWL_E_VERSION,
+                      "a value of more than 1 MiB needs release 0.9.0; nothing was stored; upgrade "
+                      "all nodes first");
     if (answer == NULL)
         return false;
 

@@ -17,12 +17,14 @@ static enum pawl_error input_read(const struct pawl_start *start, struct lifting
         TRY(json_read_large(bytes_string(start->input_json), &value_limits_large, true, parsed,
                             diag));
         *input_out = buffer_bytes(parsed);
-    } else if (start->input_msgpack != NULL) {
-        *input_out = bytes_of(start->input_msgpack, start->input_msgpack_bytes);
-        if (input_out->size == 0)
-            return value_check(*input_out, NULL, diag);
+        return lifting_take_parsed(lifting, input_out, diag);
     }
-    return lifting_take_given(lifting, input_out, diag);
+    if (start->input_msgpack == NULL)
+        return PAWL_OK;
+
+    *input_out = bytes_of(start->input_msgpack, start->input_msgpack_bytes);
+    return input_out->size > 0 ? lifting_take_given(lifting, input_out, diag)
+                               : value_check(*input_out, NULL, diag);
 }
 
 /* On the wire, 0 allows the reuse. */

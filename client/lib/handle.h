@@ -99,7 +99,8 @@ struct pawl {
     pthread_mutex_t mutex; /* of a scope: held during its callbacks */
 
     /* Only a root uses the rest. */
-    bool is_raw; /* see handle_open_raw */
+    bool is_raw;        /* see handle_open_raw */
+    struct id128 login; /* see handle_open_login */
     pthread_t thread;
     const struct worker_hooks *hooks;
     _Atomic uint32_t waking_count; /* other threads that are about to call wire_wake */

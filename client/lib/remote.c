@@ -189,8 +189,8 @@ enum pawl_error pawl_remote_save(struct pawl *pawl, const struct pawl_remote_che
     return question_wait(pawl, &question, answer_out, diag);
 }
 
-/* A node counts the stored bytes of a page. This ends it before the turn that takes it past the size
- * of one large value. Without memory, it stays as it is. */
+/* A node counts the stored bytes of a page. This ends it before the turn that takes it past the
+ * size of one large value. Without memory, it stays as it is. */
 static bool page_shorten(struct user_call *call, struct pawl_answer *answer)
 {
     (void)call;

@@ -137,19 +137,30 @@ static void members_lift(struct lifting *lifting, struct bytes value, size_t kep
     }
 }
 
-enum pawl_error lifting_shrink(struct lifting *lifting, struct bytes *value, struct pawl_diag *diag)
+static enum pawl_error large_value_check(struct bytes value, struct pawl_diag *diag)
 {
-    if (value->size > LARGE_VALUE_BYTES_MAX)
+    if (value.size > LARGE_VALUE_BYTES_MAX)
         return diag_fail(diag, PAWL_E_LIMIT,
                          "the value has %zu bytes, and the limit is %zu MiB; pass it as a file",
-                         value->size, LARGE_VALUE_BYTES_MAX >> 20);
-    TRY(value_check(*value, &value_limits_large, diag));
+                         value.size, LARGE_VALUE_BYTES_MAX >> 20);
+    return value_check(value, &value_limits_large, diag);
+}
+
+static enum pawl_error checked_shrink(struct lifting *lifting, struct bytes *value,
+                                      struct pawl_diag *diag)
+{
     if (value->size <= VALUE_BYTES_MAX)
         return PAWL_OK;
 
     struct rewrite rewrite = {.copied = value->data};
     members_lift(lifting, *value, LIFT_KEPT_BYTES, &rewrite);
     return rewrite_keep(&rewrite, rewrite_end(&rewrite, *value), &lifting->arena, value, diag);
+}
+
+enum pawl_error lifting_shrink(struct lifting *lifting, struct bytes *value, struct pawl_diag *diag)
+{
+    TRY(large_value_check(*value, diag));
+    return checked_shrink(lifting, value, diag);
 }
 
 /* Returns the value of a command that can be large, or no bytes. */
@@ -232,12 +243,11 @@ enum pawl_error lifting_take(struct lifting *lifting, struct bytes *value, struc
     return lifting_seal(lifting, value, diag);
 }
 
-enum pawl_error lifting_take_given(struct lifting *lifting, struct bytes *value,
-                                   struct pawl_diag *diag)
+enum pawl_error lifting_take_parsed(struct lifting *lifting, struct bytes *value,
+                                    struct pawl_diag *diag)
 {
-    if (value->size == 0)
-        return PAWL_OK;
-    TRY(lifting_take(lifting, value, diag));
+    TRY(checked_shrink(lifting, value, diag));
+    TRY(lifting_seal(lifting, value, diag));
 
     struct value_cursor cursor = value_cursor_of(*value);
     struct value_handle handle;
@@ -249,4 +259,13 @@ enum pawl_error lifting_take_given(struct lifting *lifting, struct bytes *value,
                      "the value contains the summary of a large value instead of its data; nothing "
                      "was changed; download %s, and put it in place of \"$large\"",
                      id);
+}
+
+enum pawl_error lifting_take_given(struct lifting *lifting, struct bytes *value,
+                                   struct pawl_diag *diag)
+{
+    if (value->size == 0)
+        return PAWL_OK;
+    TRY(large_value_check(*value, diag));
+    return lifting_take_parsed(lifting, value, diag);
 }

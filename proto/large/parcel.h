@@ -60,5 +60,8 @@ MUST_USE enum pawl_error lifting_take(struct lifting *lifting, struct bytes *val
  * from a run that was shown, so a summary in it is PAWL_E_INVALID. */
 MUST_USE enum pawl_error lifting_take_given(struct lifting *lifting, struct bytes *value,
                                             struct pawl_diag *diag);
+/* The same for what json_read_large has returned, which needs no second check. */
+MUST_USE enum pawl_error lifting_take_parsed(struct lifting *lifting, struct bytes *value,
+                                             struct pawl_diag *diag);
 
 #endif

@@ -1,8 +1,8 @@
-/* Reads JSON whose numbers may have more digits than a value can hold. */
+/* Reads JSON whose numbers may have more digits than a value can hold, or into a builder. */
 #ifndef PAWL_PROTO_JSON_QUOTING_H
 #define PAWL_PROTO_JSON_QUOTING_H
 
-#include "proto/value/value.h"
+#include "proto/value/value_builder.h"
 
 struct json_quoting {
     bool (*is_quoted)(struct bytes literal); /* may be skipped for integers that fit in 64 bits */
@@ -19,5 +19,9 @@ MUST_USE enum pawl_error json_read_quoting(struct bytes text, const struct value
  * digits, unless it is an integer that the value keeps exactly. */
 MUST_USE enum pawl_error json_read_input(struct bytes text, const struct value_limits *limits,
                                          struct buffer *value_out, struct pawl_diag *diag);
+/* Builds the value of a JSON text; a node's mark is the offset of its first byte. The caller
+ * finishes the builder. Errors as json_read. */
+MUST_USE enum pawl_error json_build(struct bytes text, struct value_builder *builder,
+                                    struct pawl_diag *diag);
 
 #endif

@@ -7,7 +7,6 @@
 
 #include "proto/base/text_place.h"
 #include "proto/text/json.h"
-#include "proto/text/json_build.h"
 #include "proto/text/json_large.h"
 #include "proto/text/json_plain.h"
 #include "proto/text/json_quoting.h"

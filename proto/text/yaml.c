@@ -15,8 +15,8 @@
 
 #include "proto/base/text_place.h"
 #include "proto/base/utf8.h"
-#include "proto/text/json_build.h"
 #include "proto/text/json_hint.h"
+#include "proto/text/json_quoting.h"
 #include "proto/text/yaml_anchor.h"
 #include "proto/text/yaml_hint.h"
 #include "proto/text/yaml_merge.h"

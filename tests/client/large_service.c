@@ -1,6 +1,6 @@
 /* Passes large values through libpawl, for test_large_transfers.py. It works in the namespace shop.
  *
- *   run DEFINITION ID FILE  starts a workflow with the JSON in FILE, and replaces that by the result
+ *   run DEFINITION ID FILE  starts a workflow with the JSON in FILE, and writes the result there
  *   threads, inline         serves `swap` until SIGTERM: it logs "started" with the attempt, and
  *                           returns the JSON of its input with the letters a and b swapped
  */

@@ -310,7 +310,9 @@ components:
           {type: integer, format: int64, minimum: 0, maximum: 4294967295,
            description: As in the step.}
         reference: {type: string, description: The `inputReference` of the step.}
-      example: {fence: 0-2-21-0, run: *run, step: 1, reference: gaRyb3dzkA==}
+      example:
+        {fence: 0-2-21-0, run: *run, step: 1,
+         reference: 'xykBAgADDUAC3GwAXRwLfppPTC6LNteh8J48W3otTm+AkbPF1+nxorTG2OA='}
     StepInput:
       type: object
       required: [input]

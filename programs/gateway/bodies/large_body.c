@@ -1,5 +1,5 @@
-/* The job belongs to the loop, and keeps the claim on memory until its thread has ended. So a client
- * that hangs up frees no room for another body before that. */
+/* The job belongs to the loop, and keeps the claim on memory until its thread has ended. So a
+ * client that hangs up frees no room for another body before that. */
 #include "programs/gateway/bodies/large_body.h"
 
 #include <pthread.h>

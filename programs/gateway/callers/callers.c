@@ -86,10 +86,8 @@ static enum pawl_error secret_open(const struct callers *callers, const uint8_t 
     if (options.nodes != NULL && strchr(options.nodes, '/') != NULL)
         return diag_fail(diag, PAWL_E_INVALID, "node addresses must be HOST:PORT, not a path");
     key_format(secret, token);
-    const enum pawl_error error = handle_open_raw(&options, pawl_out, diag);
+    const enum pawl_error error = handle_open_login(&options, login, pawl_out, diag);
     sodium_memzero(token, sizeof token);
-    if (error == PAWL_OK)
-        handle_set_login(*pawl_out, login);
     return error;
 }
 

@@ -59,7 +59,8 @@ enum pawl_error input_reference_read(struct bytes reference, struct buffer *inpu
 
     if (sodium_base642bin(room, reference.size, (const char *)reference.data, reference.size, NULL,
                           &input_out->size, NULL, sodium_base64_VARIANT_ORIGINAL) != 0 ||
-        value_check_stored(buffer_bytes(input_out), &limits, NULL) != PAWL_OK)
+        value_check_stored(buffer_bytes(input_out), &limits, NULL) != PAWL_OK ||
+        !value_has_handle(buffer_bytes(input_out)))
         return diag_fail(diag, PAWL_E_INVALID,
                          "'reference' is not valid; send the step's inputReference unchanged");
     return PAWL_OK;

@@ -6,7 +6,7 @@
 #include <strings.h>
 
 #include "programs/sql/database/times.h"
-#include "proto/text/json_build.h"
+#include "proto/text/json_quoting.h"
 
 enum { TEXT_BYTES = 400, EXPONENT_MAX = 1000000 };
 

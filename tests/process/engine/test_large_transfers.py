@@ -143,6 +143,17 @@ def test_a_step_that_ends_during_its_fetch_never_starts(test):
     assert worker.attempts() == ['started 1']
 
 
+def delete_with_chunks(test, workflow):
+    """The rows of deleted and expired runs go in order, and a timer then deletes the chunks."""
+    test.pawl_ok('wf', 'delete', workflow, namespace='shop')
+    test.pawl_ok('retention', 'set', '10s', '--definition', 'pass', namespace='shop')
+    test.pawl_ok('wf', 'start', 'pass', '--id', 'expiring', namespace='shop')
+    wait_until('a later run to expire',
+               lambda: 'NOT_FOUND' in test.pawl('wf', 'show', 'expiring', namespace='shop').err)
+    Caller(test, 'later-timer', 'nap', 0).result()
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize('who', ['caller', 'worker'])
 def test_a_member_that_goes_with_its_last_run_is_uploaded_again(test, who):
     open_shop(test)
@@ -153,8 +164,7 @@ def test_a_member_that_goes_with_its_last_run_is_uploaded_again(test, who):
     paused = caller if who == 'caller' else worker
 
     paused.wait_paused()
-    test.pawl_ok('wf', 'delete', 'holder', namespace='shop')
-    Caller(test, 'later', 'nap', 0).result()  # its timer follows the one that deletes the chunks
+    delete_with_chunks(test, 'holder')
     paused.failpoints.pause_at('chunk-uploaded')
     paused.resume()
     paused.pause_at = 'chunk-uploaded'
