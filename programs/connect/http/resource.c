@@ -17,14 +17,15 @@ enum pawl_error resource_read(struct call *call, struct bytes resource, struct r
     if (arguments.data == NULL)
         return PAWL_E_NO_MEMORY;
     TRY(request_read(call, arguments, request_out, authentication_out));
-    request_out->response_bytes_max = DOCUMENT_BYTES_MAX;
     return request_path_check(call, request_out);
 }
 
 enum pawl_error resource_fetch(struct call *call, const struct request *request,
                                struct bytes authentication, struct answer *answer_out)
 {
-    TRY(authenticate_and_send(call, authentication, request, false, answer_out));
+    struct request bounded = *request;
+    bounded.response_bytes_max = DOCUMENT_BYTES_MAX;
+    TRY(authenticate_and_send(call, authentication, &bounded, false, answer_out));
     if (answer_out->status < 200 || answer_out->status > 299)
         return exchange_refused(call, request, answer_out);
     return PAWL_OK;
