@@ -5,7 +5,9 @@
 #include <zstd.h>
 #include <zstd_errors.h>
 
-enum { COMPRESSION_LEVEL = 1 };
+#include "proto/value/value_sum.h"
+
+enum { COMPRESSION_LEVEL = 1, ID_HASH_BYTES = MEMBER_ID_BYTES - MEMBER_SUM_BYTES };
 
 static_assert(ZSTD_COMPRESSBOUND(CHUNK_PLAIN_BYTES) <= MEMBER_CHUNK_BYTES_MAX);
 
@@ -37,8 +39,9 @@ static uint8_t kind_letter(enum value_kind kind)
     return kind == VALUE_ARRAY ? 'a' : 'm';
 }
 
+/* Computes the part of the ID before the sum, which the handle must already have. */
 static void id_compute(struct bytes namespace_name, const struct value_handle *handle,
-                       struct bytes digests, uint8_t id_out[MEMBER_ID_BYTES])
+                       struct bytes digests, uint8_t hash_out[ID_HASH_BYTES])
 {
     if (namespace_name.size == 0)
         namespace_name = BYTES_LITERAL("default");
@@ -49,11 +52,12 @@ static void id_compute(struct bytes namespace_name, const struct value_handle *h
     be32_put(head + 9, (uint32_t)namespace_name.size);
 
     crypto_generichash_state state;
-    (void)crypto_generichash_init(&state, nullptr, 0, MEMBER_ID_BYTES);
+    (void)crypto_generichash_init(&state, nullptr, 0, ID_HASH_BYTES);
     (void)crypto_generichash_update(&state, head, sizeof head);
+    (void)crypto_generichash_update(&state, handle->id + ID_HASH_BYTES, MEMBER_SUM_BYTES);
     (void)crypto_generichash_update(&state, namespace_name.data, namespace_name.size);
     (void)crypto_generichash_update(&state, digests.data, digests.size);
-    (void)crypto_generichash_final(&state, id_out, MEMBER_ID_BYTES);
+    (void)crypto_generichash_final(&state, hash_out, ID_HASH_BYTES);
 }
 
 static uint32_t length_of(const struct value_head *head)
@@ -86,6 +90,7 @@ struct bytes member_describe(struct bytes namespace_name, struct bytes member,
         piece_digest(member_piece(member, i), room + (size_t)i * CHUNK_DIGEST_BYTES);
 
     const struct bytes digests = bytes_of(room, (size_t)count * CHUNK_DIGEST_BYTES);
+    be64_put(handle_out->id + ID_HASH_BYTES, value_sum(member));
     id_compute(namespace_name, handle_out, digests, handle_out->id);
     return digests;
 }
@@ -96,9 +101,9 @@ bool member_id_is_valid(struct bytes namespace_name, const struct value_handle *
     if (digests.size != (size_t)member_chunk_count(handle->size) * CHUNK_DIGEST_BYTES)
         return false;
 
-    uint8_t id[MEMBER_ID_BYTES];
-    id_compute(namespace_name, handle, digests, id);
-    return memcmp(id, handle->id, sizeof id) == 0;
+    uint8_t hash[ID_HASH_BYTES];
+    id_compute(namespace_name, handle, digests, hash);
+    return memcmp(hash, handle->id, sizeof hash) == 0;
 }
 
 void member_id_format(const uint8_t id[MEMBER_ID_BYTES], char text_out[MEMBER_ID_TEXT_BYTES])

@@ -1,9 +1,10 @@
 /* The format of a large member: its chunks, their digests, and its ID. Pure.
  *
  * The member's MessagePack is cut into pieces of CHUNK_PLAIN_BYTES. A chunk is one zstd frame of a
- * piece, and its digest is the BLAKE2b-256 of the piece. The ID is the BLAKE2b-256 of the
- * namespace, the handle's other fields and all digests. A node can thus verify each chunk as it
- * arrives, and no client can store other bytes under an ID. This format is stored. */
+ * piece, and its digest is the BLAKE2b-256 of the piece. The ID ends with the member's value_sum.
+ * Before that is the BLAKE2b-192 of the sum, the namespace, the handle's other fields and all
+ * digests. A node can thus verify each chunk as it arrives, and no client can store other bytes
+ * under an ID. A false sum affects only the requests of its sender. This format is stored. */
 #ifndef PAWL_PROTO_LARGE_MEMBER_H
 #define PAWL_PROTO_LARGE_MEMBER_H
 

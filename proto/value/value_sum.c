@@ -1,6 +1,7 @@
 #include "proto/value/value_sum.h"
 
 #include "proto/base/limits.h"
+#include "proto/value/handle.h"
 #include "proto/value/value.h"
 
 /* The finalizer of SplitMix64. */
@@ -40,6 +41,13 @@ static uint64_t float_sum(double real)
     return tagged(VALUE_FLOAT, bits);
 }
 
+static uint64_t handle_sum(struct bytes content)
+{
+    struct value_handle handle;
+    return handle_read(content, &handle) ? be64_get(handle.id + MEMBER_ID_BYTES - MEMBER_SUM_BYTES)
+                                         : bytes_sum(VALUE_HANDLE, content);
+}
+
 static uint64_t next_sum(struct value_cursor *cursor, uint32_t depth);
 
 /* The pairs of a map are added, so that their order does not matter. */
@@ -77,8 +85,9 @@ static uint64_t next_sum(struct value_cursor *cursor, uint32_t depth)
         return float_sum(head.real);
     case VALUE_STRING:
     case VALUE_BINARY:
-    case VALUE_HANDLE:
         return bytes_sum(head.kind, head.bytes);
+    case VALUE_HANDLE:
+        return handle_sum(head.bytes);
     case VALUE_ARRAY:
     case VALUE_MAP:
         break;

@@ -31,6 +31,16 @@ static struct bytes kept(struct buffer *buffer)
     return copy;
 }
 
+static void upload_describe(struct upload *upload, struct bytes namespace_name, struct bytes plain)
+{
+    struct buffer out = {};
+    upload->plain = plain;
+    upload->digests = member_describe(namespace_name, plain, upload->room, &upload->handle);
+    pack_handle(&out, &upload->handle);
+    upload->packed = kept(&out);
+    assert_int_equal(member_chunk_count(upload->handle.size), CHUNKS);
+}
+
 static void upload_make(struct upload *upload, struct bytes namespace_name, uint32_t first)
 {
     enum { NUMBERS = 250000 };
@@ -38,11 +48,7 @@ static void upload_make(struct upload *upload, struct bytes namespace_name, uint
     pack_array(&out, NUMBERS);
     for (uint32_t i = 0; i < NUMBERS; i++)
         pack_unsigned(&out, first + i % 1000);
-    upload->plain = kept(&out);
-    upload->digests = member_describe(namespace_name, upload->plain, upload->room, &upload->handle);
-    pack_handle(&out, &upload->handle);
-    upload->packed = kept(&out);
-    assert_int_equal(member_chunk_count(upload->handle.size), CHUNKS);
+    upload_describe(upload, namespace_name, kept(&out));
 }
 
 static int setup(void **state)
@@ -280,7 +286,56 @@ static void test_no_other_bytes_get_under_an_id(void **)
     message.index = 0;
     message.namespace_name = BYTES_LITERAL("other");
     assert_int_equal(put(message), PAWL_E_INVALID);
+
+    struct value_handle other_sum = a.handle;
+    struct buffer packed = {};
+    other_sum.id[MEMBER_ID_BYTES - 1]++;
+    pack_handle(&packed, &other_sum);
+    message = chunk_of(&a, 0);
+    message.handle = kept(&packed);
+    assert_int_equal(put(message), PAWL_E_INVALID);
     assert_int_equal(row_count(TABLE_CHUNK), 0);
+}
+
+/* Each record has the keys 'x' and 'y', in one order or the other. */
+static void records_make(struct upload *upload, bool is_reversed, uint32_t first)
+{
+    enum { RECORDS = 90000 };
+    struct buffer out = {};
+    pack_array(&out, RECORDS);
+    for (uint32_t i = 0; i < RECORDS; i++) {
+        pack_map(&out, 2);
+        pack_pair_unsigned(&out, is_reversed ? "y" : "x", first + i + is_reversed);
+        pack_pair_unsigned(&out, is_reversed ? "x" : "y", first + i + !is_reversed);
+    }
+    upload_describe(upload, space, kept(&out));
+}
+
+static enum pawl_error start_repeat(const struct upload *rows)
+{
+    const struct command start = {.kind = CMD_START,
+                                  .request = world_id(4711),
+                                  .start = {.namespace_name = space,
+                                            .definition = BYTES_LITERAL("whole"),
+                                            .workflow_id = BYTES_LITERAL("w"),
+                                            .input = rows->packed}};
+    return world_decide(&driven, &start)->rejection;
+}
+
+static void test_a_repeated_start_may_order_its_keys_differently(void **)
+{
+    driver_deploy(DEFINITION("whole", "{ one: { call: work } }"));
+    records_make(&a, false, 100000);
+    upload(&a);
+    ACCEPTED(start_repeat(&a));
+
+    records_make(&b, true, 100000);
+    assert_false(bytes_equal(a.packed, b.packed));
+    ACCEPTED(start_repeat(&b));
+
+    records_make(&b, true, 100001);
+    assert_int_equal(start_repeat(&b), PAWL_E_CONFLICT);
+    assert_int_equal(row_count(TABLE_INSTANCE), 1);
 }
 
 static void test_an_older_cluster_takes_no_chunk(void **)
@@ -795,6 +850,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CASE(test_chunks_count_only_in_their_order),
         CASE(test_no_other_bytes_get_under_an_id),
+        CASE(test_a_repeated_start_may_order_its_keys_differently),
         CASE(test_an_older_cluster_takes_no_chunk),
         CASE(test_unclaimed_chunks_go_an_hour_after_the_last_request),
         CASE(test_a_client_uses_only_the_members_of_its_namespace),
