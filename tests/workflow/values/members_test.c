@@ -813,6 +813,28 @@ static void test_a_step_that_is_set_aside_can_be_changed_or_ended(void **)
     assert_int_equal(driven.handout_count, 1);
 }
 
+static void test_a_step_that_is_set_aside_can_get_another_limit_key(void **)
+{
+    const struct bytes limit = json("{'key': '.team', 'each': {'running': 5}}");
+    ACCEPTED(driver_decide((struct command){
+        .kind = CMD_LIMIT, .limit = {space, BYTES_LITERAL("work"), LIMIT_SET, limit, {}}}));
+    dispatch_know_plain(driven.dispatch, world_type(&driven.lasting, "test", "work"), false);
+    dispatch_session_take_large(driven.dispatch, world_id(1), false);
+    upload(&a);
+    ACCEPTED(START_WITH("pass", "w"));
+    dispatch("work");
+
+    const struct bytes arguments = stored("{'rows': '@a', 'team': 'red'}");
+    ACCEPTED(driver_control("w", (struct msg_control){.act = CONTROL_SET, .input = arguments}));
+    assert_int_equal(row_count(TABLE_SET_ASIDE), 1);
+    assert_int_equal(row_count(TABLE_READY), 0);
+
+    dispatch_session_take_large(driven.dispatch, world_id(1), true);
+    dispatch("work");
+    assert_int_equal(driven.handout_count, 1);
+    assert_true(bytes_equal(newest().handout.input, arguments));
+}
+
 static void test_an_old_worker_gets_no_turn_after_a_large_value(void **)
 {
     function_start();
@@ -875,6 +897,7 @@ int main(void)
         CASE(test_an_old_worker_gets_the_steps_behind_a_large_one),
         LIMITED(test_an_old_worker_gets_the_steps_behind_a_large_one, whole),
         CASE(test_a_step_that_is_set_aside_can_be_changed_or_ended),
+        CASE(test_a_step_that_is_set_aside_can_get_another_limit_key),
         CASE(test_an_old_worker_gets_no_turn_after_a_large_value),
         CASE(test_only_a_free_new_worker_wakes_what_is_set_aside),
     };

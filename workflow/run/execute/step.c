@@ -314,6 +314,8 @@ static enum pawl_error queue_join(struct decide *decide, struct run *run, struct
 static enum pawl_error ready_add(struct decide *decide, const struct run *run,
                                  const struct step_row *step, struct bytes key)
 {
+    if (step->is_set_aside)
+        return changes_put_new(&decide->changes, TABLE_SET_ASIDE, key, bytes_of(NULL, 0));
     TRY(changes_put_new(&decide->changes, TABLE_READY, key, bytes_of(NULL, 0)));
     return step->fails_fast ? wf_queue_fail_fast(decide, run, step, key) : PAWL_OK;
 }
@@ -368,9 +370,9 @@ enum pawl_error wf_step_set_aside(struct decide *decide, struct run *run, struct
     assert(step_state_of(&step) == STEP_READY && step.has_large_value && !step.is_set_aside);
     TRY(ready_key(decide, run, token->row.step, &step, &key));
     TRY(wf_ready_delete(decide, &step, key));
-    TRY(changes_put_new(&decide->changes, TABLE_SET_ASIDE, key, bytes_of(NULL, 0)));
 
     step.is_set_aside = true;
+    TRY(ready_add(decide, run, &step, key));
     decide->decision->has_set_aside = true;
     return wf_step_put(decide, run, token, &step);
 }
