@@ -1,5 +1,5 @@
-/* Large members arrive in chunks, stay while a run needs them, and go with the last one. In the JSON
- * of a case, '@a' and '@b' stand for the handles of two members. */
+/* Large members arrive in chunks, stay while a run needs them, and go with the last one. In the
+ * JSON of a case, '@a' and '@b' stand for the handles of two members. */
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "tests/workflow/code/function.h"
@@ -385,6 +385,24 @@ static void test_a_client_uses_only_the_members_of_its_namespace(void **)
     pack_handle(&input, &forged);
     assert_int_equal(START_WITH("keep", "w", .input = kept(&input)), PAWL_E_CHUNKS_MISSING);
     ACCEPTED(START_WITH("keep", "w"));
+}
+
+static void test_a_request_form_takes_no_large_value(void **)
+{
+    driver_deploy(DRIVER_HEAD(
+        "form", "1.0.0", ", metadata: { pawl: { request: {} } }") "input: { schema: { document: { "
+                                                                  "properties: { rows: {} } } } }\n"
+                                                                  "do: [ " KEEP " ]");
+    upload(&a);
+    credential_use("request");
+    struct command submission = {.kind = CMD_START,
+                                 .verb = VERB_REQUEST,
+                                 .start = {.namespace_name = space,
+                                           .definition = BYTES_LITERAL("form"),
+                                           .input = stored("{'rows': '@a'}")}};
+    assert_int_equal(driver_decide(submission), PAWL_E_LIMIT);
+    submission.start.input = json("{'rows': []}");
+    ACCEPTED(driver_decide(submission));
 }
 
 static void quota_set(const char *document)
@@ -876,6 +894,7 @@ int main(void)
         CASE(test_an_older_cluster_takes_no_chunk),
         CASE(test_unclaimed_chunks_go_an_hour_after_the_last_request),
         CASE(test_a_client_uses_only_the_members_of_its_namespace),
+        CASE(test_a_request_form_takes_no_large_value),
         CASE(test_the_payload_quota_counts_the_whole_value),
         CASE(test_the_stored_quota_counts_uploads_and_runs),
         CASE(test_equal_members_are_stored_once_and_go_with_the_last_run),

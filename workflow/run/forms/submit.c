@@ -4,6 +4,7 @@
 
 #include "proto/reasons/reasons.h"
 #include "proto/value/counted.h"
+#include "proto/value/handle.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/permit.h"
@@ -32,10 +33,10 @@ static enum pawl_error fields_check(struct bytes schema, struct bytes input, str
 {
     const struct bytes fields = value_map_part(schema, BYTES_LITERAL("properties"));
     struct node_pair pair;
-    if (input.size > INPUT_BYTES_MAX)
+    if (input.size > INPUT_BYTES_MAX || value_has_handle(input)) /* no check can see into one */
         return diag_fail(diag, PAWL_E_LIMIT,
                          "the input has %zu bytes, and the limit is %d; nothing was submitted",
-                         input.size, INPUT_BYTES_MAX);
+                         (size_t)value_whole_size(input), INPUT_BYTES_MAX);
     if (value_kind_of(input) != VALUE_MAP)
         return diag_fail(diag, PAWL_E_INVALID,
                          "the input must be an object; nothing was submitted");
