@@ -88,6 +88,15 @@ def test_a_file_returns_unchanged_and_only_as_an_attachment(test):
     assert api.gateway.stop() == 0
 
 
+def test_a_reference_inside_a_large_value_keeps_its_file(test):
+    api, _ = start(test)
+    listed, unlisted = (api.uploadFile(body=content) for content in (b'listed', b'unlisted'))
+    api.deploy(CLAIM)
+    api.start('claim', 'large', {'receipts': ['x' * MIB, listed, 'y' * MIB]})
+    api.deleteFile(fileId=id_of(listed), status=409)
+    api.deleteFile(fileId=id_of(unlisted), status=204)
+
+
 def test_a_rejected_or_abandoned_upload_leaves_nothing(test):
     api, store = start(test, '--read-timeout', '3s', maxFileBytes=2 * MIB,
                        maxNamespaceBytes=3 * MIB)
