@@ -95,6 +95,8 @@ def test_a_reference_inside_a_large_value_keeps_its_file(test):
     api.start('claim', 'large', {'receipts': ['x' * MIB, listed, 'y' * MIB]})
     api.deleteFile(fileId=id_of(listed), status=409)
     api.deleteFile(fileId=id_of(unlisted), status=204)
+    api.getWorkflowResult(workflowId='large', headers={'Prefer': 'wait=60'})
+    assert api.deleteWorkflow(workflowId='large', dryRun=True)['files'] == [listed['$file']]
 
 
 def test_a_rejected_or_abandoned_upload_leaves_nothing(test):

@@ -6,6 +6,7 @@
 
 #include "programs/common/admin/credentials.h"
 #include "proto/base/array.h"
+#include "proto/large/summary.h"
 #include "proto/text/file_id.h"
 #include "proto/value/counted.h"
 
@@ -30,6 +31,9 @@ enum pawl_error file_search_ask(struct pawl *pawl, const struct file_search *sea
         return pawl_show(pawl, &target, answer_out, diag);
     case FILE_SEARCH_HISTORY:
         return pawl_history(pawl, &target, answer_out, diag);
+    case FILE_SEARCH_MEMBER:
+        return pawl_large_value(pawl, search->run, search->members[search->member_count - 1],
+                                answer_out, diag);
     case FILE_SEARCH_DONE:
         break;
     }
@@ -89,16 +93,46 @@ static enum pawl_error references_add(struct file_search *search, struct bytes r
     return PAWL_OK;
 }
 
+static enum pawl_error member_add(struct file_search *search, const struct value_handle *handle)
+{
+    char id[MEMBER_ID_TEXT_BYTES];
+    member_id_format(handle->id, id);
+    for (size_t i = 0; i < search->member_count; i++)
+        if (strcmp(search->members[i], id) == 0)
+            return PAWL_OK;
+
+    const char *copy = arena_string(&search->arena, bytes_string(id));
+    if (copy == nullptr || !ARENA_RESERVE(&search->arena, &search->members,
+                                          &search->member_capacity, search->member_count + 1))
+        return PAWL_E_NO_MEMORY;
+    search->members[search->member_count++] = copy;
+    return PAWL_OK;
+}
+
+static enum pawl_error run_part_add(struct file_search *search, struct bytes answer)
+{
+    struct value_cursor cursor = value_cursor_of(answer);
+    struct value_handle handle;
+    for (struct bytes summary; summary_next(&cursor, &summary, &handle);)
+        TRY(member_add(search, &handle));
+    return references_add(search, answer);
+}
+
 static void next_run_begin(struct file_search *search)
 {
+    search->member_count = 0;
     search->cursor[0] = '\0';
     search->stage = search->begun_count < search->run_count ? FILE_SEARCH_RUN : FILE_SEARCH_DONE;
     if (search->stage == FILE_SEARCH_RUN)
         search->run = search->runs[search->begun_count++];
 }
 
-static void history_end(struct file_search *search)
+static void after_history_continue(struct file_search *search)
 {
+    if (search->member_count > 0) {
+        search->stage = FILE_SEARCH_MEMBER;
+        return;
+    }
     if (!search->includes_children) {
         next_run_begin(search);
         return;
@@ -114,6 +148,11 @@ enum pawl_error file_search_take(struct file_search *search, enum pawl_error err
                                  struct pawl_answer *answer, struct pawl_diag *diag)
 {
     assert(search->stage != FILE_SEARCH_DONE);
+    if (error == PAWL_E_NOT_FOUND && search->stage == FILE_SEARCH_MEMBER) {
+        search->member_count--; /* ordinary data can look like a summary */
+        after_history_continue(search);
+        return PAWL_OK;
+    }
     if (error == PAWL_E_NOT_FOUND && search->run != NULL) { /* it was deleted meanwhile */
         next_run_begin(search);
         return PAWL_OK;
@@ -134,10 +173,15 @@ enum pawl_error file_search_take(struct file_search *search, enum pawl_error err
         return PAWL_OK;
     case FILE_SEARCH_RUN:
         search->stage = FILE_SEARCH_HISTORY;
-        return references_add(search, value);
+        return run_part_add(search, value);
     case FILE_SEARCH_HISTORY:
+        TRY(run_part_add(search, value));
         if (!cursor_take(search, answer, "previous"))
-            history_end(search);
+            after_history_continue(search);
+        return PAWL_OK;
+    case FILE_SEARCH_MEMBER:
+        search->member_count--;
+        after_history_continue(search);
         return references_add(search, value);
     case FILE_SEARCH_DONE:
         break;

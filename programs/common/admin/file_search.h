@@ -31,6 +31,7 @@ struct file_search {
         FILE_SEARCH_MATCHES, /* of `query`, which later selects the children of a run */
         FILE_SEARCH_RUN,
         FILE_SEARCH_HISTORY,
+        FILE_SEARCH_MEMBER, /* a large one, which the run and its history only summarise */
         FILE_SEARCH_DONE,
     } stage;
     struct arena arena;
@@ -39,6 +40,8 @@ struct file_search {
     size_t run_count, begun_count;
     struct bytes *files; /* with repetitions */
     size_t file_count, file_capacity;
+    const char **members; /* IDs of the run's large members that have yet to be read */
+    size_t member_count, member_capacity;
 };
 
 /* Sends the next request. The handle must be limited to the search's namespace. */

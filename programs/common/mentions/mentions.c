@@ -57,7 +57,7 @@ static enum pawl_error answer_see(struct reading *reading, const char *run, stru
             continue;
         buffer_append(seen, handle.id, sizeof handle.id);
 
-        char id[2 * MEMBER_ID_BYTES + 1];
+        char id[MEMBER_ID_TEXT_BYTES];
         struct pawl_answer *member = nullptr;
         member_id_format(handle.id, id);
         const enum pawl_error error =
