@@ -229,7 +229,7 @@ void handle_renew(struct pawl *pawl)
 static void lease_publish(struct pawl *pawl)
 {
     const uint64_t until_ms = client_lease_until(pawl->core);
-    atomic_store_explicit(&pawl->lease_until_ms, until_ms, memory_order_release);
+    atomic_store(&pawl->lease_until_ms, until_ms); /* must precede the load below */
     if (until_ms <= pawl->now_ms || !atomic_load(&pawl->is_lease_awaited))
         return;
     atomic_store(&pawl->is_lease_awaited, false);
