@@ -94,7 +94,8 @@ JOBS = {job.name: job for job in (
     _ctest('heavy-ctest', 'sim', "-L 'heavy|random' -LE sanitized", 'nice '),
 
     _pytest('slow-cases', 'sim', *CASE_FOLDERS, needs=_WEB),
-    _pytest('slow-sdk-cases', 'sim', 'tests/sdk', needs=_SDKS),
+    # Java's guide is compiled with the JUnit that the unit tests download.
+    _pytest('slow-sdk-cases', 'sim', 'tests/sdk', needs=(*_SDKS, 'sdk-unit')),
     _pytest('chaos-seeds', 'sim', 'tests/sdk/chaos', needs=_SDKS),
     _pytest('slow-compat', 'sim', 'tests/compat', needs=('build-last', 'sdk-libraries')),
     _browser('more-browser', '--grep-invert', '@first|@manual'),
