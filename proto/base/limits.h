@@ -8,9 +8,9 @@
 #define ARENA_KEPT_BYTES_MAX  ((size_t)1 << 20) /* the largest chunk that a reset keeps */
 
 /* Values, texts and messages */
-#define VALUE_BYTES_MAX        ((size_t)1 << 20)   /* one payload: input, output, context */
-#define LARGE_VALUE_BYTES_MAX  ((size_t)64 << 20)  /* one whose largest members are in chunks */
-#define CHUNK_PLAIN_BYTES      ((size_t)512 << 10) /* of such a member, before compression */
+#define VALUE_BYTES_MAX        ((size_t)1 << 20)       /* one payload: input, output, context */
+#define LARGE_VALUE_BYTES_MAX  ((size_t)64 << 20)      /* one whose largest members are in chunks */
+#define CHUNK_PLAIN_BYTES      ((size_t)512 << 10)     /* of such a member, before compression */
 #define UNCLAIMED_KEPT_MS      ((uint64_t)3600 * 1000) /* chunks that no run holds */
 #define VALUE_DEPTH_MAX        64
 #define VALUE_STACK_MAX        256 /* the deepest value any reader takes, whatever its own limit */

@@ -37,10 +37,10 @@ struct type_row {
     size_t large_count;             /* of the members that take large values */
     bool has_fallback, has_regular; /* among its members; the second is valid with the first */
     uint64_t turn;
-    bool has_waiting; /* steps of it may wait for a session */
+    bool has_waiting;   /* steps of it may wait for a session */
     bool has_set_aside; /* dispatch.h, 8 */
-    uint64_t from_us; /* and cannot leave before; 0: now */
-    bool is_plain;    /* dispatch.h, 4 */
+    uint64_t from_us;   /* and cannot leave before; 0: now */
+    bool is_plain;      /* dispatch.h, 4 */
     bool is_offer;
     uint64_t offer_number; /* when it was taken last, by dispatch->offer_count */
     LIST_LINK(struct type_row) offer;

@@ -5,6 +5,7 @@
 #include "workflow/expression/data/memo.h"
 #include "workflow/expression/data/text.h"
 #include "workflow/expression/explain.h"
+#include "workflow/expression/large_path.h"
 #include "workflow/expression/machine.h"
 
 enum { REPORT_BYTES_MAX = 400 };

@@ -10,6 +10,7 @@
 #include "workflow/expression/builtins/builtin.h"
 #include "workflow/expression/data/large.h"
 #include "workflow/expression/data/number.h"
+#include "workflow/expression/large_path.h"
 #include "workflow/schema/dialect.h"
 #include "workflow/schema/hold.h"
 #include "workflow/schema/pattern.h"

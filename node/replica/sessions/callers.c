@@ -74,8 +74,10 @@ struct id128 caller_session(const struct replica *replica,
     return session_here(replica, credential_session(connection->caller.key, drawn));
 }
 
-struct id128 caller_worker_session(const struct replica *replica,
-                                   const struct client_connection *connection, struct id128 drawn)
+/* An HTTP worker keeps its session with every credential of its subject. */
+static struct id128 caller_worker_session(const struct replica *replica,
+                                          const struct client_connection *connection,
+                                          struct id128 drawn)
 {
     const struct credential_row *by = caller_committed(&replica->partition, connection);
     return by->primary_key.size == KEY_BYTES

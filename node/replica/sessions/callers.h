@@ -29,9 +29,6 @@ struct bytes caller_key(const struct client_connection *connection);
 /* What the session that a client has drawn is called in rows. */
 struct id128 caller_session(const struct replica *replica,
                             const struct client_connection *connection, struct id128 drawn);
-/* The same for an HTTP worker, which keeps its session with every credential of its subject. */
-struct id128 caller_worker_session(const struct replica *replica,
-                                   const struct client_connection *connection, struct id128 drawn);
 
 struct id128 remote_session_id(const struct replica *replica,
                                const struct client_connection *connection,

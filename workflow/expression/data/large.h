@@ -37,10 +37,4 @@ static inline bool work_may_read_alike(struct work *work, struct datum a, struct
            (work_may_read(work, a) && work_may_read(work, b));
 }
 
-/* Returns the path of a member as jq writes it, such as `.rows` or `$context.pages[2]`. `variable`
- * is empty for the input. `member` is the `text` of the datum, or NULL for the first member. The
- * result has no data if `root` does not contain the member, or if there is no memory. */
-struct bytes large_path(struct arena *arena, struct bytes variable, struct datum root,
-                        const uint8_t *member);
-
 #endif

@@ -34,3 +34,9 @@ enum pawl_error wf_timer_clear(struct decide *decide, const struct run *run, uin
     *number = 0;
     return changes_delete(&decide->changes, TABLE_TIMER, key);
 }
+
+enum pawl_error wf_look_later(struct decide *decide, const struct run *run)
+{
+    static const struct timer_row look = {.kind = TIMER_LISTEN};
+    return wf_timer_row_put(decide, decide->context->now_us, run->id, LISTEN_TIMER_NUMBER, &look);
+}

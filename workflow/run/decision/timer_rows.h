@@ -24,5 +24,8 @@ static inline uint64_t wf_expiry_tick_us(uint64_t due_us)
     const uint64_t tick_us = 100000;
     return (due_us + tick_us - 1) / tick_us * tick_us;
 }
+/* The run looks for events (look.c) in a decision of its own: only there are they taken, so that a
+ * history says what came of each. */
+MUST_USE enum pawl_error wf_look_later(struct decide *decide, const struct run *run);
 
 #endif

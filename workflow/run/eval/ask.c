@@ -1,6 +1,7 @@
 #include "workflow/run/eval/ask.h"
 
 #include "proto/value/handle.h"
+#include "workflow/expression/large_path.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/eval/heavy.h"
 

@@ -21,6 +21,7 @@
 #include "workflow/schema/schema.h"
 #include "workflow/time/duration.h"
 #include "workflow/time/time.h"
+#include "workflow/expression/large_path.h"
 
 /* What $task tells of: in what an extension says, the extended task. */
 static const struct task_frame *frame_described(const struct run *run, const struct place *place)

@@ -86,12 +86,6 @@ enum pawl_error wf_coming_find(struct decide *decide, const struct run *run,
     return PAWL_OK;
 }
 
-enum pawl_error wf_look_later(struct decide *decide, const struct run *run)
-{
-    static const struct timer_row look = {.kind = TIMER_LISTEN};
-    return wf_timer_row_put(decide, decide->context->now_us, run->id, LISTEN_TIMER_NUMBER, &look);
-}
-
 static enum pawl_error listeners_expect(struct decide *decide, const struct run *run,
                                         const struct listeners *listeners)
 {

@@ -33,9 +33,6 @@ MUST_USE enum pawl_error wf_coming_find(struct decide *decide, const struct run 
                                         const struct listeners *listeners,
                                         struct event_number after, struct event_number next,
                                         struct coming *coming);
-/* The run looks for events (look.c) in a decision of its own: only there are they taken, so that a
- * history says what came of each. */
-MUST_USE enum pawl_error wf_look_later(struct decide *decide, const struct run *run);
 /* The same if some may be there. It ignores the listens that are paged out. */
 MUST_USE enum pawl_error wf_coming_expect(struct decide *decide, const struct run *run);
 /* The same for only one task, which has just started to wait. */

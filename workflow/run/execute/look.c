@@ -18,6 +18,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/sum.h"
+#include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/events/backlog.h"
 #include "workflow/run/events/coming.h"
 #include "workflow/run/events/event.h"

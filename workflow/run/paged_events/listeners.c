@@ -1,6 +1,7 @@
 #include "workflow/run/paged_events/listeners.h"
 
 #include "workflow/rows/overflow/backlog.h"
+#include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/events/coming.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/topics.h"

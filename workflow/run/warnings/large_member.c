@@ -7,6 +7,7 @@
 #include "workflow/definition/calls/reads.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/expression/expression.h"
+#include "workflow/expression/large_path.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/warnings/watch.h"

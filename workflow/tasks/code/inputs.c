@@ -6,6 +6,7 @@
 #include "workflow/definition/read/node.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
+#include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/events/backlog.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/paging/page_in.h"
