@@ -2,6 +2,7 @@
 #ifndef PAWL_WORKFLOW_EXPRESSION_LARGE_PATH_H
 #define PAWL_WORKFLOW_EXPRESSION_LARGE_PATH_H
 
+#include "proto/base/arena.h"
 #include "workflow/expression/data/datum.h"
 
 /* Returns the path of a member as jq writes it, such as `.rows` or `$context.pages[2]`. `variable`
