@@ -93,6 +93,9 @@ def test_the_stated_permission_is_enough(test):
         cases = [(permission, options, False)]
         if operation.id == 'resolveIncidents':
             cases = [('control', options, True), ('control,read', options, False)]
+        if operation.id == 'deleteFile':
+            cases = [('control', options, True), ('control,read', options, False),
+                     ('control', {**options, 'force': True}, False)]
         if operation.id == 'setSchedule':
             cases = [('control', options, True), ('start', options, True),
                      ('control,start', options, False)]

@@ -753,6 +753,7 @@ type MoveRequest struct {
 type OmittedCounts struct {
 	Compensations int64 `json:"compensations,omitempty"`
 	Incidents     int64 `json:"incidents,omitempty"`
+	PendingEvents int64 `json:"pendingEvents,omitempty"`
 	Steps         int64 `json:"steps,omitempty"`
 }
 
@@ -1102,6 +1103,8 @@ type SettleRequest struct {
 	Output any `json:"output,omitempty"`
 	// The reason to record in the history.
 	Reason string `json:"reason,omitempty"`
+	// Continue although the workflow's timeout has expired, and restart it.
+	RenewDeadline bool `json:"renewDeadline,omitempty"`
 	// The name or path of the task, if the workflow is at several tasks. Append the index to
 	// select an item of a batch loop, as in "charge[3]".
 	Task string `json:"task,omitempty"`
@@ -1272,8 +1275,8 @@ type Wait struct {
 	Message string `json:"message"`
 	// With "choices", the other facts of the message.
 	Notes []string `json:"notes,omitempty"`
-	// When the deadline of the workflow, or of its failed child, passed. "repairs" then omits each
-	// retry, skip and move, and "choices" has them with "renewDeadline".
+	// When the deadline of the workflow, or of its failed child, passed. "repairs" then omits
+	// those that continue the run, and "choices" has them with "renewDeadline".
 	OverdueSince         *time.Time `json:"overdueSince,omitempty"`
 	PendingCompensations int64      `json:"pendingCompensations,omitempty"`
 	// The latest progress value of a running step's handler.

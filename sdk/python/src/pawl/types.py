@@ -189,10 +189,10 @@ class FailedFunction(TypedDict):
 
 class Wait(TypedDict):
     reason: Literal[
-        "no-worker", "workers-busy", "workers-drained", "workers-disconnected", "dispatching",
-        "step-running", "limit", "timer", "event", "retry", "incident", "paused", "yielding",
-        "child-workflow", "queued", "run-limit", "delayed", "compensation", "failed", "detached",
-        "human-task", "draining", "unknown-outcomes",
+        "no-worker", "workers-busy", "workers-drained", "workers-disconnected", "workers-too-old",
+        "dispatching", "step-running", "limit", "timer", "event", "retry", "incident", "paused",
+        "yielding", "child-workflow", "queued", "run-limit", "delayed", "compensation", "failed",
+        "detached", "human-task", "draining", "unknown-outcomes", "workers-too-old",
     ]
     message: str
     values: NotRequired[dict[str, Any]]
@@ -595,6 +595,7 @@ class OmittedCounts(TypedDict):
     steps: NotRequired[int]
     compensations: NotRequired[int]
     incidents: NotRequired[int]
+    pendingEvents: NotRequired[int]
 
 
 class Workflow(TypedDict):

@@ -492,7 +492,13 @@ public final class Api {
 
   /** The schema OmittedCounts. */
   public record OmittedCounts(@Nullable Long steps, @Nullable Long compensations,
-      @Nullable Long incidents) {}
+      @Nullable Long incidents, @Nullable Long pendingEvents) {
+    /** Sets the components of later releases to null or false. */
+    public OmittedCounts(@Nullable Long steps, @Nullable Long compensations,
+        @Nullable Long incidents) {
+      this(steps, compensations, incidents, null);
+    }
+  }
 
   /** The schema OutdatedStep. */
   public record OutdatedStep(String task, @Nullable Long incident, @Nullable Object arguments) {}
