@@ -1,5 +1,6 @@
 """Handlers, functions and clients get whole values, however large they are."""
 import json
+import re
 
 import pytest
 
@@ -150,4 +151,4 @@ def test_a_result_beyond_the_limit_is_undeliverable(sdk, size):
     problem = client.problem('excess')
     assert (problem['title'], effect_of(client, 'excess')) == ('Undeliverable result', 'done')
     assert len(sdk.begins('excess')) == 1
-    wait_until('the worker to log the cause', lambda: 'bytes' in worker.log())
+    wait_until('the worker to log the cause', lambda: re.search(r'\d (bytes|MiB)', worker.log()))
