@@ -44,7 +44,7 @@ from options import add_json, add_number, add_release, add_shared
 
 HERE = ROOT / 'tests' / 'bench' / 'sdk'
 WORKERS: dict[str, list[object]] = {
-    'java': ['java', '-Xmx256m', '-cp', HERE / 'java/target/bench.jar', 'bench.CodeWorker'],
+    'java': ['java', '-cp', HERE / 'java/target/bench.jar', 'bench.CodeWorker'],
     'typescript': ['node', HERE / 'code_worker.mjs'],
     'python': [sys.executable, HERE / 'code_worker.py'],
     'go': [ROOT / 'build' / 'sdk' / 'go-bench', 'code'],
@@ -58,7 +58,7 @@ RIVALS = {
 }
 PARTS = ('rate', 'latency', 'costs', 'typed')
 GROWTH_MAX = 12
-# The limit of a JVM is the heap in its command.
+# The limit of a JVM is its heap.
 MEMORY_MB_MAX = {'typescript': 200, 'python': 200, 'go': 150}
 READS_PERCENT_MAX = 2
 # The length of the run whose log entries are counted, and the entries that it may need besides.
@@ -73,9 +73,11 @@ def served(
     sleepers: int = 0,
     workers: int = 1,
     version: Version = CURRENT,
+    java_heap: str = '256m',
 ) -> Iterator[tuple[GatewayCluster, subprocess.Popen[str]]]:
     """Starts three nodes, a gateway and workers, which deploy a newer version of `steps`."""
-    added = {'PAWL_NAMESPACE': NAMESPACE, **version.sdk_variables}
+    added = {'PAWL_NAMESPACE': NAMESPACE, 'JDK_JAVA_OPTIONS': f'-Xmx{java_heap}',
+             **version.sdk_variables}
     words = [*WORKERS[language], sleepers]
 
     with gateway_cluster(programs=version.programs) as setup, contextlib.ExitStack() as stack:
