@@ -82,7 +82,7 @@ COMMANDS = {
     'cluster join': "needs the new node's local socket",
     'stats': ['getNamespaceStatistics', 'getDefinitionStatistics'],
     'file put': ['uploadFile'], 'file get': ['downloadFile'], 'file rm': ['deleteFile'],
-    'def simulate': LOCAL,
+    'wf value': ['getLargeValue'], 'def simulate': LOCAL,
     'sql serve': 'is a worker program', 'sql schema': LOCAL,
     'sso': ['listSsoProviders', 'startSsoLogin', 'finishSsoLogin', 'startSsoLogout'],
     'traces': 'is a reader of the event feed',
