@@ -229,12 +229,20 @@ def render(document):
         yield f"## {tag['name'].capitalize()}\n"
         yield paragraph(tag['description'])
         for (method, path), operation in by_route.items():
-            if operation.spec['tags'][0] == tag['name'] and '/runs/{run}' not in path:
+            by_id = by_route.get((method, path.replace('runs/{run}', 'workflows/{workflowId}')))
+            is_twin = by_id is not None and by_id is not operation
+            if operation.spec['tags'][0] == tag['name'] and not is_twin:
                 twin = by_route.get((method, path.replace('workflows/{workflowId}', 'runs/{run}')))
                 yield from render_operation(document, operation, twin is not operation and twin)
     yield '## Schemas\n'
     for name, schema in sorted(document.schemas.items()):
         yield from render_schema(name, schema)
+
+
+def test_the_reference_names_every_operation():
+    page = '\n'.join(render(Document()))
+    assert [each.id for each in Document().operations.values()
+            if f'\n{each.method} {each.path}\n' not in page] == []
 
 
 def test_the_generated_pages_are_current(test):
