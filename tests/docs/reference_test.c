@@ -31,7 +31,7 @@ static const struct limit {
     {BYTES, LARGE_VALUE_BYTES_MAX, "An input or an output, as MessagePack"},
     {BYTES, VALUE_BYTES_MAX, "A value that an expression can read in full, or compute"},
     {COUNT, VALUE_DEPTH_MAX, "Nesting depth of a value"},
-    {BYTES, TEXT_BYTES_MAX, "One JSON or YAML document"},
+    {BYTES, TEXT_BYTES_MAX, "One JSON or YAML document, other than an input or an output"},
     {COUNT, TEXT_ANCHORS_MAX, "YAML anchors in one document"},
     {BYTES, INSTANCE_BYTES_MAX, "The current data of one run"},
     {BYTES, WORKFLOW_ID_BYTES_MAX, "A workflow ID"},

@@ -241,9 +241,9 @@ def value_depth(shop, depth):
     return is_taken(shop.start(input=nested(depth, 0, lambda inner: [inner])))
 
 
-@probe('One JSON or YAML document')
+@probe('One JSON or YAML document, other than an input or an output')
 def document_bytes(shop, size):
-    return shop.test.pawl('wf', 'start', 'echo', '-i', '-', stdin='{}'.ljust(size)).code == 0
+    return shop.test.pawl('expr', '.', stdin='{}'.ljust(size)).code == 0
 
 
 @probe('YAML anchors in one document')
