@@ -257,7 +257,7 @@ enum pawl_error lifting_take_parsed(struct lifting *lifting, struct bytes *value
     member_id_format(handle.id, id);
     return diag_fail(diag, PAWL_E_INVALID,
                      "the value contains the summary of a large value instead of its data; nothing "
-                     "was changed; download %s, and put it in place of \"$large\"",
+                     "was changed; download %s, and replace the object that has \"$large\" with it",
                      id);
 }
 

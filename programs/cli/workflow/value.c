@@ -10,6 +10,8 @@ static enum exit_code stored_print(struct session *session, const struct pawl_ta
 {
     struct pawl_answer *shown = NULL;
     enum pawl_error error = pawl_show(session->pawl, target, &shown, &session->diag);
+    if (error == PAWL_E_NOT_FOUND)
+        return session_missed(session);
     if (error == PAWL_OK)
         error = pawl_large_value(session->pawl, pawl_answer_text(shown, "run"),
                                  session->arguments->words[1], &session->answer, &session->diag);

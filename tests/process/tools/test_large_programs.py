@@ -43,9 +43,11 @@ def test_a_value_passes_through_a_program_and_is_summarised(test, size):
     assert re.search(summary, test.pawl_ok('wf', 'history', 'one', '--wide').out)
     assert digest(test.pawl_ok('wf', 'value', 'one', id).json) == digest(value['rows'])
     assert [test.pawl('wf', 'value', 'one', each).code for each in ('0' * 64, 'rows')] == [3, 2]
+    assert 'searched in namespace' in test.pawl('wf', 'value', 'oen', id).err
 
     summarised = test.pawl_ok('-o', 'json', 'wf', 'show', 'one').json['input']
-    assert test.pawl('wf', 'start', name, '-i', json.dumps(summarised)).code != 0
+    rejected = test.pawl('wf', 'start', name, '-i', json.dumps(summarised))
+    assert rejected.code != 0 and f'download {id}, and replace the object' in rejected.err
 
 
 @pytest.mark.shared
