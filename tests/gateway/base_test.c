@@ -139,7 +139,9 @@ static void test_a_ticket_opens_only_unchanged_and_for_its_purpose(void **state)
     (void)state;
     ticket_write(&issued, TICKET_SESSION, key, text);
     assert_true(ticket_read(bytes_string(text), TICKET_SESSION, key, &opened));
-    assert_memory_equal(&opened, &issued, sizeof opened);
+    assert_memory_equal(opened.secret, issued.secret, sizeof opened.secret);
+    assert_int_equal(opened.issued_ms, issued.issued_ms);
+    assert_int_equal(be64_get(opened.id.byte), issued.issued_ms);
     assert_false(ticket_read(bytes_string(text), TICKET_LINK, key, &opened));
     assert_false(ticket_read(bytes_string(text), TICKET_SESSION, other_key, &opened));
     for (size_t i = 0; text[i] != '\0'; i++) {
