@@ -125,6 +125,9 @@ export function DecisionForm({ decision, problem, closed, isBusy, onDone }: Deci
     else void submit(element.current, send);
   };
   const proposals = proposalsOf(decision);
+  // A whole form can have been empty before, and it shows its entries itself.
+  const replaced = proposals.filter(({ before }) => before !== null);
+  const filled = proposals.filter(({ before }) => before === null).map(({ label }) => label);
   const ownError = rejection ? 'The task is still open. Correct the marked field.' : error;
   // Enter in a field must not choose an answer.
   return (
@@ -141,9 +144,10 @@ export function DecisionForm({ decision, problem, closed, isBusy, onDone }: Deci
       )}
       {proposals.length > 0 && (
         <Notice title="This form starts with changes from the previous round">
-          {proposals.map((difference, at) => (
+          {replaced.map((difference, at) => (
             <Changed key={at} {...difference} />
           ))}
+          {filled.length > 0 && <p>Filled in during that round: {filled.join(', ')}.</p>}
           <p>If you leave them in the form, they are recorded as yours.</p>
         </Notice>
       )}

@@ -36,24 +36,29 @@ export function differencesOf(seen: TaskView, current: TaskView): Difference[] {
   });
 }
 
+/** A form starts a list that has no value with no items. */
+const emptyLike = (entry: unknown) => (Array.isArray(entry) ? [] : null);
+
 /**
  * After a return, a form starts with the entries of the previous round, which may be those of another
- * person. Returns the request's own value for each field that starts with a different one.
+ * person. Returns the request's own value for each field that starts with a different one. The node
+ * supplies those values as `x-stored`, because the page of the request can hide a field.
  */
-export function displacedOf({ task, request }: TaskView): Record<string, unknown> {
-  const displaced = fieldsOf(request?.returns && task.form)
-    .filter(({ name, isReadOnly }) => !isReadOnly && valueAt(request?.fieldSchemas, name))
-    .map((field) => [field, valueAt(request?.fields, field.name) ?? null] as const)
-    .filter(([field, stored]) => !isStored(field.default, stored));
-  return Object.fromEntries(displaced.map(([{ name }, stored]) => [name, stored]));
+export function displacedOf({ task }: TaskView): Record<string, unknown> {
+  const displaced = fieldsOf(task.form).flatMap(({ name, isReadOnly, default: entry }) => {
+    const stored = valueAt(task.form, 'x-stored', name);
+    const isOwn = isReadOnly || stored === undefined || isStored(entry, stored ?? emptyLike(entry));
+    return isOwn ? [] : [[name, stored] as const];
+  });
+  return Object.fromEntries(displaced);
 }
 
-/** Returns the values of the request that an untouched form would replace. */
+/** Returns what an untouched form would change in the request. */
 export function proposalsOf(view: TaskView): Difference[] {
   const displaced = displacedOf(view);
   return fieldsOf(view.task.form).flatMap((field) => {
-    const [before = null, after = null] = [displaced[field.name], field.default];
-    return before === null ? [] : inDetail({ label: field.label, field, before, after });
+    const [before, after = null] = [valueAt(displaced, field.name), field.default];
+    return before === undefined ? [] : inDetail({ label: field.label, field, before, after });
   });
 }
 

@@ -28,7 +28,8 @@ type Row = Record<string, unknown>;
 /** How the inbox builds an answer. */
 const INBOX = { rebased, dataOf, displacedOf, proposalsOf };
 
-function purchase() {
+/** With `hides`, the page of a request shows neither fields nor decisions. */
+function purchase(hides = false) {
   const columns = [
     kit.field('item'),
     kit.field('quantity', 'integer'),
@@ -48,8 +49,11 @@ function purchase() {
       kit.answer('Send back', kit.back('manager', ...ENTERED)),
     );
   const process = kit.processOf(fields, [approval('manager'), approval('finance')], 'Done');
-  const request = { title: '{request.purpose}', sees: fields.map(({ key }) => key) };
-  return definitionOf({ ...process, request, detailed: true, marked: true }, 'purchase');
+  const request = hides
+    ? { title: 'Purchase', sees: [], hidesDecisions: true }
+    : { title: '{request.purpose}', sees: fields.map(({ key }) => key) };
+  const name = hides ? 'discreet' : 'purchase';
+  return definitionOf({ ...process, request, detailed: true, marked: true }, name);
 }
 
 let cluster: Cluster;
@@ -57,7 +61,8 @@ const tokens = new Map<string, string>();
 
 beforeAll(async () => {
   cluster = await startCluster();
-  await cluster.api('POST', `${API}/definitions`, JSON.stringify(purchase()));
+  for (const hides of [false, true])
+    await cluster.api('POST', `${API}/definitions`, JSON.stringify(purchase(hides)));
   for (const name of PEOPLE) {
     const grants = name === 'requester' ? ['request'] : ['work'];
     const groups = name === 'requester' ? [] : ['staff'];
@@ -114,7 +119,8 @@ async function faultsOf(dice: Dice, inbox: typeof INBOX): Promise<string[]> {
   const edited = (author: string, record: unknown): Row => edit(dice, record, rowBy(author));
 
   const lines = [rowBy('requester'), rowBy('requester')];
-  const input = { purpose: fresh('requester', true), note: fresh('requester', true), lines };
+  const note = dice(2) === 0 ? fresh('requester', true) : undefined;
+  const input = { purpose: fresh('requester', true), note, lines };
   const submission = { definition: 'purchase', input };
   const { id } = (await send<Request>('requester', 'requests', submission)) as Request;
   const read = async () => (await send<Request>('requester', `requests/${id}`)) as Request;
@@ -130,7 +136,10 @@ async function faultsOf(dice: Dice, inbox: typeof INBOX): Promise<string[]> {
     const { form, answers } = decisionFormOf(task.form) as Pick<Page, 'form' | 'answers'>;
     const base = defaultOf(form);
     const typed = old?.task.id === task.id ? inbox.rebased(form, old.typed, old.base, base) : base;
-    pages.set(person, { task, request, form, answers, typed, base });
+    // Two people can remove the last two lines, and the form then asks for one.
+    const isEmpty = (valueAt(typed, 'lines') as Row[]).length === 0;
+    const valid = isEmpty ? { ...(typed as Row), lines: [rowBy(person)] } : typed;
+    pages.set(person, { task, request, form, answers, typed: valid, base });
   }
 
   async function answer(person: Person, page: Page, chosen: Answer): Promise<void> {
@@ -245,4 +254,43 @@ test.each<[string, Partial<typeof INBOX>, RegExp]>([
   ['a form does not announce the entries of others', { proposalsOf: () => [] }, /is credited with/],
 ])('it finds out if %s', async (_, broken, fault) => {
   expect((await firstFaults({ ...INBOX, ...broken })).join('\n')).toMatch(fault);
+});
+
+const LINES = [{ item: 'desk', quantity: 1, price: 100 }];
+
+/** Submits a request, which Ada changes and approves, and Bob then sends back. */
+async function sentBack(definition: string, entered: Row, changed: Row) {
+  const input = { ...entered, lines: LINES };
+  const { id } = (await send<Request>('requester', 'requests', { definition, input })) as Request;
+
+  let decided = '';
+  for (const [person, answer] of [
+    ['ada', 'Approve'],
+    ['bob', 'Send back'],
+  ] as const) {
+    decided = ((await send<Task>(person, `tasks/${id}`)) as Task).id;
+    await send(person, `tasks/${decided}/complete`, { data: { ...input, ...changed, answer } });
+  }
+  const request = (await send<Request>('requester', `requests/${id}`)) as Request;
+  return { id, decided, view: { task: request.tasks?.[0] as Task, request } };
+}
+
+test.each([
+  ['purchase', undefined],
+  ['discreet', undefined],
+  ['discreet', 'Soon'],
+])('a correction of %s announces an entry over the note %s', async (definition, note) => {
+  const { id, view } = await sentBack(definition, { purpose: 'Desk', note }, { note: 'By Ada' });
+  expect(proposalsOf(view)).toMatchObject([
+    { field: { name: 'note' }, before: note ?? null, after: 'By Ada' },
+  ]);
+
+  const { form, answers } = decisionFormOf(view.task.form) as Pick<Page, 'form' | 'answers'>;
+  const givingUp = answers.find(({ givesUp }) => givesUp) as Answer;
+  const data = dataOf(form, givingUp, defaultOf(form), undefined, displacedOf(view));
+  await send('requester', `request-tasks/${view.task.id}/complete`, { data });
+
+  const run = await cluster.api<Schemas['Workflow']>('GET', `${API}/runs/${id}`);
+  expect(run.status).toBe('completed');
+  expect(run.output).toMatchObject({ purpose: 'Desk', note: note ?? null });
 });

@@ -44,6 +44,61 @@ static enum pawl_error revision_pack(struct query *query, struct task_page page,
     return PAWL_OK;
 }
 
+/* After a return, the record of a designed process holds the discarded entry for the field KEY as
+ * `KEY_entry`, and a form starts with that entry (console/src/designer/model/snapshots.ts). */
+static bool has_discarded_entry(struct bytes record, struct bytes key)
+{
+    const struct bytes suffix = BYTES_LITERAL("_entry");
+    struct node_pair member;
+    for (struct node_pairs at = node_pairs_of(record); node_pair_next(&at, &member);)
+        if (bytes_have_prefix(member.key, key) &&
+            bytes_equal(bytes_of(member.key.data + key.size, member.key.size - key.size), suffix))
+            return value_kind_of(member.value) == VALUE_ARRAY;
+    return false;
+}
+
+/* Adds `x-stored` to the form: the record's own value of each field with a discarded entry. This
+ * includes a field that the page hides, because the form would otherwise start with that value. */
+static enum pawl_error stored_values_add(struct query *query, const struct open_task *found,
+                                         struct bytes *form)
+{
+    struct buffer *out = query->scratch;
+    const struct bytes properties = value_map_part(*form, BYTES_LITERAL("properties"));
+    struct node_pair pair;
+    const struct query_run *run = &found->run;
+    struct bytes context;
+
+    /* The form of an item has the item's fields, whose keys can equal those of the record. */
+    const bool is_of_item = node_elements_of(found->step->items).left > 0;
+    if (properties.size == 0 || is_of_item || run_code(&run->row) != NULL)
+        return PAWL_OK;
+
+    TRY(query_value(query, run->id, &run->row.values, run->row.context, &context));
+    const struct bytes record = value_map_part(context, BYTES_LITERAL("request"));
+
+    const struct counted values = counted_map(out);
+    for (struct node_pairs at = node_pairs_of(properties); node_pair_next(&at, &pair);)
+        if (has_discarded_entry(record, pair.key)) {
+            const struct bytes value = value_map_part(record, pair.key);
+            pack_string(out, pair.key);
+            request_field_pack(out, value.size > 0 ? value : value_null, pair.value);
+        }
+    const uint32_t count = counted_close(values);
+    struct bytes stored;
+    TRY(query_answer_take(query, values.head, &stored));
+    if (count == 0)
+        return PAWL_OK;
+
+    const struct counted copy = counted_map(out);
+    for (struct node_pairs at = node_pairs_of(*form); node_pair_next(&at, &pair);) {
+        pack_value(out, pair.key_node);
+        pack_value(out, pair.value);
+    }
+    pack_optional_value(out, "x-stored", stored);
+    counted_close(copy);
+    return query_answer_take(query, copy.head, form);
+}
+
 enum pawl_error task_view_pack(struct query *query, const struct open_task *found,
                                enum detail detail)
 {
@@ -83,6 +138,7 @@ enum pawl_error task_view_pack(struct query *query, const struct open_task *foun
         struct bytes form;
         wf_task_form_pack(arguments, bytes_of(NULL, 0), out);
         TRY(query_answer_take(query, begin, &form));
+        TRY(stored_values_add(query, found, &form));
         TRY(directory_form_pack(query, found->run.row.namespace_name, form, bytes_of(NULL, 0)));
     }
     if (has_rejection)
