@@ -8,6 +8,7 @@ import { FieldValues } from '../forms/FieldValue';
 import { isObject, valueAt } from '../lib/json';
 import { Badge, Card, Icon, Loaded, Notice } from '../ui';
 import { decisionFormOf } from './answers';
+import { asDecided } from './changes';
 import { Heading, useDates } from './parts';
 import { answerOf, RequestView } from './RequestView';
 import { Shown } from './Shown';
@@ -45,7 +46,8 @@ function Entries({ task: { data = null, dataSchemas, decision, request } }: { ta
 }
 
 function Decision({ task }: { task: Task }) {
-  const { title, decision, request, show = null } = task;
+  const { title, decision, show = null } = task;
+  const request = task.request && asDecided(task.request, decision?.decidedAt);
   const dates = useDates();
   const shown = show !== null && <Shown value={show} />;
   return (

@@ -1,7 +1,7 @@
 // Puts the changes of a request's fields between its decisions.
 import type { Schemas } from '../api/client';
 import type { FormField } from '../forms/schema';
-import { stringifyJson, valueAt } from '../lib/json';
+import { isObject, stringifyJson, valueAt } from '../lib/json';
 
 type Decision = Schemas['RequestDecision'];
 type Change = Schemas['RequestFieldChange'];
@@ -92,4 +92,16 @@ export function entriesOf(
     else insert(back.returnedAt, { back });
   }
   return entries;
+}
+
+/** A return is stored with the answer that causes it, but its person saw the earlier values. */
+export function asDecided(
+  request: Schemas['RequestDetails'],
+  decidedAt?: string,
+): Schemas['RequestDetails'] {
+  const seen = (request.changes ?? [])
+    .filter(({ restored, changedAt }) => restored && changedAt === decidedAt)
+    .flatMap(({ field, before }) => (before === undefined ? [] : [[field, before] as const]));
+  if (!isObject(request.fields)) return request;
+  return { ...request, fields: { ...request.fields, ...Object.fromEntries(seen) } };
 }

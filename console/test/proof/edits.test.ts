@@ -6,6 +6,7 @@ import { startCluster, type Cluster } from '../../e2e/support/cluster';
 import type { Schemas } from '../../src/api/client';
 import { defaultOf, type FormField } from '../../src/forms/schema';
 import { dataOf, decisionFormOf, type Answer } from '../../src/inbox/answers';
+import { asDecided } from '../../src/inbox/changes';
 import { displacedOf, proposalsOf, rebased, type TaskView } from '../../src/inbox/revisions';
 import { valueAt } from '../../src/lib/json';
 import { definitionOf } from '../support/engine';
@@ -293,4 +294,13 @@ test.each([
   const run = await cluster.api<Schemas['Workflow']>('GET', `${API}/runs/${id}`);
   expect(run.status).toBe('completed');
   expect(run.output).toMatchObject({ purpose: 'Desk', note: note ?? null });
+});
+
+test('a past "Send back" shows the values that its person saw', async () => {
+  const changed = { purpose: 'Table', note: 'By Ada' };
+  const { decided } = await sentBack('purchase', { purpose: 'Desk' }, changed);
+
+  const past = await send<Schemas['HumanTask']>('bob', `tasks/${decided}?decided=true`);
+  const request = past?.request as Schemas['RequestDetails'];
+  expect(asDecided(request, past?.decision?.decidedAt).fields).toMatchObject(changed);
 });
