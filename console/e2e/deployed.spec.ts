@@ -279,6 +279,26 @@ for (const [namespace, format] of [
 
 const beside = (page: Page) => page.locator('.dialog-foot');
 
+test('Edit data lists a field once, although "Send back" keeps a copy', async ({
+  page,
+  cluster,
+}) => {
+  const answers = [kit.answer('Yes'), kit.refusal('Back', kit.back('boss', 'rate'))];
+  const boss = kit.person('boss', { fields: ['rate'] }, ...answers);
+  const run = await started(
+    cluster,
+    'copies',
+    kit.processOf(rental().fields, [boss], 'Paid'),
+    RENTAL,
+  );
+
+  await page.goto(`/n/copies/workflow?run=${run.run}`);
+  const dialog = await openAction(page, 'Edit data');
+  await dialog.getByLabel('Daily rate').fill('150');
+  await expect(dialog).toContainText(/Daily rate: .*150/);
+  await expect(dialog).not.toContainText('boss_before');
+});
+
 test('Edit data sends the failed block again, once its outcome is known', async ({
   page,
   cluster,

@@ -11,6 +11,9 @@ import { collectedFacts } from '../history/loops';
 
 const RecordDifferences = lazy(() => import('../../../process/RecordDifferences'));
 
+/** The copies of fields that a process keeps for "Send back". An edit changes them too. */
+const SNAPSHOT = /^variables\.request\.\w+_(before|entry)(\.|$)/;
+
 function cancelsAfter({ draining }: Schemas['ControlResult'], isFunction?: boolean): string {
   if (isFunction) return 'once the function has cleaned up and its steps are compensated';
   return draining ? 'once its running steps have finished' : 'once its steps are compensated';
@@ -38,7 +41,7 @@ export function DryRun({
     .flatMap((name) =>
       result[name] ? changesOf(name, result[name].before, result[name].after) : [],
     )
-    .filter(({ name }) => !isField(name));
+    .filter(({ name }) => !isField(name) && !(blocks && SNAPSHOT.test(name)));
   const { pendingCompensations, affectedChildren, awaitedChildren = [], tasks = [] } = result;
   const unsettled = (result.unknownOutcomes ?? 0) - (result.noteCount ?? 0);
   const shown = (value: unknown) => (blocks && value === null ? 'empty' : stringifyJson(value));
