@@ -87,7 +87,7 @@ static void test_a_search_reads_only_what_the_task_shows(void **state)
                                  "84.50\u00a0eur",
                                  " urgent\tjourney  REX ",
                                  "84.5 hotel",
-                                 "84,50 7,300.00 7.300",
+                                 "84,50 7,300.00 7.300 7'300.00 7'300",
                                  id};
     for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++)
         assert_string_equal(open_titles(MIA, shown[i]), "[\"No1.\"]");

@@ -77,7 +77,8 @@ void word_value_add(struct buffer *out, struct bytes value, struct bytes schema)
 
 enum { AMOUNT_BYTES_MAX = 32 };
 
-/* Spells an amount such as 1,000.50 or 1.000,50 as JSON does. Returns any other word unchanged. */
+/* Spells an amount such as 1,000.50, 1.000,50 or 1'000.50 as JSON does. Returns any other word
+ * unchanged. */
 static struct bytes amount_normalize(struct bytes word, char plain[AMOUNT_BYTES_MAX])
 {
     size_t size = 0;
@@ -89,6 +90,8 @@ static struct bytes amount_normalize(struct bytes word, char plain[AMOUNT_BYTES_
         const char each = (char)word.data[i];
         if (each >= '0' && each <= '9') {
             plain[size++] = each;
+        } else if (each == '\'' && i > 0 && word.size - i > 3) {
+            continue;
         } else if ((each != '.' && each != ',') || i == 0 || word.size - i < 3) {
             return word;
         } else if (word.size - i == 3) {
