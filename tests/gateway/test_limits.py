@@ -54,7 +54,7 @@ def test_sizes(test):
         body = {'definition': 'echo', 'workflowId': workflow_id, 'onReuse': 'allow'}
         return gateway.post(f'{shop}/workflows', body, headers={'Idempotency-Key': key}).status
     assert [start_status('k' * size, 'w') for size in (0, 1, 255, 256)] == [400, 201, 201, 400]
-    assert [start_status('id', 'w' * size) for size in (0, 129, 128)] == [400, 400, 201]
+    assert [start_status('id', 'w' * size) for size in (0, 256, 255)] == [400, 400, 201]
 
     for asked, applied in ((None, None), (299, 'wait=299'), (300, 'wait=300'), (301, 'wait=300')):
         result = gateway.get(f'{shop}/workflows/w/result',

@@ -49,8 +49,9 @@ def check_skipped_request(test: Any, gateway: Any) -> None:
     assert (skipped['status'], skipped['discardedSignals']) == ('running', 1)
     assert waiter.wait() != 0
     assert 'an operator has discarded it' in waiter.log()
-    for _ in range(256):
-        gateway.post(f'{base(test)}/workflows/b/signals', {'type': 'asked'})
+    # The signals behind the first 256 can have 64 types.
+    for name in (*256 * ['asked'], *(f'other-{n}' for n in range(64))):
+        gateway.post(f'{base(test)}/workflows/b/signals', {'type': name})
     assert 'pawl wf skip ID --signals TYPE' in test.pawl('wf', 'signal', 'b', 'deposited').err
     assert test.pawl_ok(*skip).out == 'b is running\n256 unconsumed signals are discarded\n'
 

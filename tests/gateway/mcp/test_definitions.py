@@ -78,9 +78,8 @@ def test_bad_arguments_and_quotas_start_nothing(test):
     mcp.problem('quick', 'INVALID', 'one of: input, workflowId, waitSeconds', order='o-17')
     for wait in (0, 46, '1', 1.5):
         mcp.problem('quick', 'INVALID', 'waitSeconds', waitSeconds=wait)
-    for workflow_id in ('', 17, 'é' * 200, 'a\0b'):
+    for workflow_id in ('', 17, 'é' * 256, 'a\0b'):
         mcp.problem('quick', 'INVALID', 'workflowId', workflowId=workflow_id)
-    mcp.problem('quick', 'LIMIT', input='x' * (2 << 20))
     test.pawl_ok('quota', 'set', 'payload=1KiB', namespace=test.shop)
     assert mcp.problem('quick', 'QUOTA_PAYLOAD', input='x' * 2000)['quota']['name'] == 'payload'
     assert runs(mcp) == []

@@ -67,9 +67,8 @@ in:
     assert result == {'notes': [0, 1, 2], 'input': {'first': 0}}
 
 
-@pytest.mark.shared
 def test_signals_wait_for_their_start_and_for_room_in_the_mailbox(test):
-    test.use_node()
+    test.cluster(1, max_cluster_version=16).form()  # whose mailbox is full at 256 signals
     kafka = kafka_start(test, False, {'orders': 1, 'copies': 4, 'shop.dead-letters': 1})
     deploy(test, 'plain', PLAIN)
     deploy(test, 'hear', HEAR)
