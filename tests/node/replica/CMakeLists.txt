@@ -41,7 +41,8 @@ if(PAWL_FAILPOINTS)
     LIBRARIES support_replica)
   pawl_test(node_dispatch_failure_test SOURCES dispatch_failure_test.c planted.c ROOMS replica
     LIBRARIES support_replica)
-  target_link_options(node_dispatch_failure_test PRIVATE -Wl,--wrap=stored_value_find)
+  target_link_options(node_dispatch_failure_test PRIVATE
+    -Wl,--wrap=stored_value_find,--wrap=wf_check)
   pawl_test(node_deletion_test SOURCES deletion_test.c planted.c ROOMS replica
     LIBRARIES support_replica)
   pawl_heavy(node_deletion_test)

@@ -26,6 +26,19 @@ enum pawl_error broken_find(const void *rows, struct id128 run, const struct lis
     return is_broken && value_out->size >= BAD_BYTES ? PAWL_E_NOT_FOUND : PAWL_OK;
 }
 
+/* The stored rows are consistent, so the check of a run must find all of its values. */
+typedef void run_checker(struct engine *engine, const struct view *view, struct id128 run);
+run_checker real_check __asm__("__real_wf_check");
+run_checker unbroken_check __asm__("__wrap_wf_check");
+
+void unbroken_check(struct engine *engine, const struct view *view, struct id128 run)
+{
+    const bool was_broken = is_broken;
+    is_broken = false;
+    real_check(engine, view, run);
+    is_broken = was_broken;
+}
+
 static int setup(void **state)
 {
     if (setup_assertion(state) != 0)
