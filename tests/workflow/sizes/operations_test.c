@@ -335,13 +335,25 @@ static void signals_arrive_until_the_mailbox_is_full_or_the_run_has_ended(void *
     /* Two senders use the same operation IDs. Only rules 1 send so many signals at once. */
     turn_under_rules_1("v", text(START "%s", series(signal, 1, 128)), "");
     turn_under_rules_1("w", text(START "%s", series(signal, 1, 128)), "");
+
+    /* They have filled the header. The backlog has room for one more signal after these. */
+    const struct command other = {.kind = CMD_PUBLISH,
+                                  .publish = {.namespace_name = BYTES_LITERAL("test"),
+                                              .workflow_id = BYTES_LITERAL("box"),
+                                              .is_for_run = true,
+                                              .event = json("{'type': 't'}")}};
+    for (int count = 2 * 128; count < SIGNALS_MAX - 1; count++)
+        assert_int_equal(driver_decide(other), PAWL_OK);
+
     turn("w",
          text("%s%s", series("{'input': 'result', 'id': #},", 1, 128), series(signal, 129, 129)),
          "");
+    assert_string_equal(offered("w"), "result 129");
+    turn("w", text(RESULT(129) "%s", series(signal, 130, 130)), "");
     assert_json(driver_show("w", statuses), "[429]");
 
     control("box", CONTROL_TERMINATE);
-    turn("w", text(ERROR(129) "%s", series(signal, 130, 130)), "");
+    turn("w", text(ERROR(130) "%s", series(signal, 131, 131)), "");
     assert_json(driver_show("w", statuses), "[409]");
 }
 
