@@ -856,8 +856,14 @@ static void test_an_interrupted_compensation_keeps_its_doubt(void **state)
         refund_fails("/a/", progress == UNKNOWN ? EFFECT_UNKNOWN : EFFECT_NONE);
 
     ACCEPTED(CONTROL_CANCEL);
-    if (progress == RUNNING)
+    if (progress == RUNNING) { /* the cancel takes over when the next attempt has failed */
         step_lose("/a/");
+        assert_true(step_find("/a/")->handout.is_in_doubt);
+        refund_fails("/a/", EFFECT_NONE);
+        assert_string_equal(
+            driver_history("w", "[.events[].event | select(test(\"incident|paused\"))]"), "[]");
+        DISPATCHED("x a -a -a -a");
+    }
     assert_int_equal(step_find("/a/")->handout.is_in_doubt, progress != REJECTED_BY_SERVICE);
 
     refund_fails("/a/", EFFECT_NONE);

@@ -548,6 +548,12 @@ enum pawl_error wf_undo_failed(struct decide *decide, struct run *run, struct to
                                   .detail = decide->fault.problem.detail};
     TRY(wf_journal(decide, run, &event));
     token->row.step = decide->fault.step != 0 ? decide->fault.step : token->row.step;
+
+    /* A cancel that has waited for this attempt takes over in this decision (drain.c). An incident
+     * would call an operator for nothing, and the history would show the run as paused. */
+    if (run->row.is_cancelling && branch_is_in_drain(&token->row))
+        return wf_token_wait_until(decide, run, token, TIMER_RETRY, decide->context->now_us);
+
     enum pawl_error error = retry_choose(decide, run, token, &undo, &choice);
     if (error == PAWL_E_EXPRESSION) /* the policy itself cannot be evaluated */
         return undo_exhausted(decide, run, token, &undo);
