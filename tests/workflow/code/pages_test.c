@@ -5,6 +5,7 @@
 #include "tests/workflow/support/old_rows.h"
 #include "workflow/rows/code/pages.h"
 #include "workflow/rows/find.h"
+#include "workflow/rows/overflow/undo_pages.h"
 #include "workflow/run/storage/unknown_limit.h"
 
 #define MORE ", 'more': true"
@@ -15,6 +16,7 @@ enum kind {
     SLEEP,
     BARE_STEP,
     STEP,
+    SAGA_STEP,
     HEAVY_STEP,
     CALLBACK,
     HUMAN,
@@ -51,6 +53,8 @@ static const char *command_of(enum kind kind, uint32_t id)
         return "'step', 'type': 'work'";
     case STEP:
         return "'step', 'type': 'work', 'timeoutMs': 90000, 'attemptTimeoutMs': 80000";
+    case SAGA_STEP:
+        return "'step', 'type': 'work'" UNDOABLE;
     case HEAVY_STEP: /* with every option that costs a row */
         return text("'step', 'type': 'work', 'timeoutMs': 90000, 'attemptTimeoutMs': 80000, "
                     "'retry': {}, 'compensateUnknown': true, 'arguments': '%600u'" UNDOABLE,
@@ -227,6 +231,12 @@ static void one_decision_ends_the_widest_run(void **state)
 
 enum { UNUSED_COUNT = UNKNOWN_LISTED_MAX + 8 };
 
+static uint32_t undo_count(const char *id)
+{
+    const struct run_row row = header_of(id);
+    return (uint32_t)row.undos.count + undo_pages_count(&row, nullptr);
+}
+
 /* Completes more children with compensations than the list of unknown outcomes holds. */
 static void children_leave_unconsumed(void)
 {
@@ -240,7 +250,7 @@ static void children_leave_unconsumed(void)
     for (const size_t end = driven.handout_count; next < end; next++)
         if (!driven.handouts[next].handout.is_of_function)
             assert_string_equal(report(driven.handouts[next], (struct msg_report){.step = 0}), "");
-    assert_int_equal(header_of("w").undos.count, UNUSED_COUNT);
+    assert_int_equal(undo_count("w"), UNUSED_COUNT);
 }
 
 static void unused_work_beyond_the_list_is_counted_once(void **state)
@@ -273,7 +283,7 @@ static void unused_work_beyond_the_list_is_settled_by_its_compensation(void **st
     for (; next < driven.handout_count; next++)
         if (bytes_equal(driven.handouts[next].handout.type, BYTES_LITERAL("undo")))
             assert_string_equal(report(driven.handouts[next], (struct msg_report){.step = 0}), "");
-    assert_int_equal(header_of("w").undos.count, 0);
+    assert_int_equal(undo_count("w"), 0);
     assert_int_equal(header_of("w").unknown_count, 0);
 }
 
@@ -349,28 +359,49 @@ static void each_kind_starts_as_many_operations_as_its_queue_allows(void **state
     }
 }
 
+/* Completes steps with compensations, and consumes their results. */
+static void compensations_store(uint32_t count)
+{
+    while (count > 0) {
+        const uint32_t batch = count < 64 ? count : 64;
+        const char *results = "";
+        issue("w", batch, SAGA_STEP, "");
+        for (uint32_t id = last_id - batch + 1; id <= last_id; id++) {
+            complete("w", id);
+            results = text("%s{'input': 'result', 'id': %u},", results, id);
+        }
+        turn("w", results, MORE);
+        count -= batch;
+    }
+}
+
 static void one_decision_ends_the_heaviest_steps_beside_other_kinds(void **state)
 {
     (void)state;
     checks_disable();
     wide_start("w");
+
+    /* Together with those of the next steps, these are more than one decision deletes. */
+    compensations_store(UNDOS_PENDING_MAX - 400);
     const size_t next = driven.handout_count;
     issue("w", 500, HEAVY_STEP, MORE);
     steps_save_and_detach(next);
     driver_advance_ms(85000);
-    assert_int_equal(assigned("w", 500).handout.attempt, 2);
+    assert_int_equal(assigned("w", last_id).handout.attempt, 2);
+    assert_true(undo_count("w") > UNDOS_PENDING_MAX);
 
-    /* Each of those steps has a pending compensation, which lowers the limit of children. */
+    /* The end of the run stores a compensation for each child, and discards it again. */
     issue("w", 1100, CHILD, MORE);
     issue("w", 1100, LISTEN, MORE);
     issue("w", 16, HUMAN, "");
     assert_int_equal(open_count("w", CODE_STEP), 500);
-    assert_int_equal(open_count("w", CODE_CHILD), 1024 - 500);
+    assert_int_equal(open_count("w", CODE_CHILD), 1024);
     assert_int_equal(open_count("w", CODE_CHILD) + open_count("w", CODE_LISTEN), 1100);
 
     control("w", CONTROL_TERMINATE);
+    assert_null(world_first(&driven, TABLE_COMPENSATION));
 
-    /* The run could also have stored further compensations. */
+    /* The run could also have signals, sleeps, and the pages of further compensations. */
     assert_in_range(driven.cost.writes_max, DECISION_WRITES_MAX,
                     ENTRY_WRITES_MAX - UNDOS_PENDING_MAX);
 }

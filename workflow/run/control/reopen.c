@@ -29,6 +29,7 @@
 #include "workflow/run/repair/link.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/value.h"
+#include "workflow/run/undo_pages/undo_pages.h"
 
 static enum pawl_error refuse(struct decide *decide, const struct run *run)
 {
@@ -124,10 +125,12 @@ static enum pawl_error heir_settle(struct decide *decide, struct run *run, enum 
                          REASON_WITH(decide->arena, RUN_REPLACED, named_string("run", text)),
                          "run %s goes on with what this one has done, and undoes it if need be%s",
                          text, rest_hint(has_own));
+
+    struct discards discards = {};
     for (size_t i = run->undo_count; i-- > 0;)
         if (run->undos[i].is_inherited)
-            TRY(wf_undo_delete(decide, run, run->undos[i].number));
-    return PAWL_OK;
+            TRY(wf_discard(decide, run, run->undos[i].number, &discards));
+    return wf_discards_finish(decide, run, &discards);
 }
 
 enum pawl_error wf_run_rename(struct decide *decide, struct run *run, struct bytes *value_out)

@@ -6,7 +6,12 @@
 #include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/timer_rows.h"
 
-enum { DELETIONS_MAX = UNDOS_PENDING_MAX, NUMBER_BYTES = 4 };
+enum {
+    /* A decision deletes rows only while it has fewer writes than this. However often it discards,
+     * it then keeps the rest of its log entry for ending the run (tasks/code/admission.c). */
+    DELETIONS_MAX = UNDOS_PENDING_MAX,
+    NUMBER_BYTES = 4,
+};
 
 enum pawl_error wf_undos_merge(struct decide *decide, struct run *run, struct undo_filter filter)
 {
@@ -87,16 +92,39 @@ static enum pawl_error deletion_postpone(struct decide *decide, struct run *run,
                             &timer);
 }
 
+/* Returns the lowest number of a compensation that this decision has stored, or UINT32_MAX. */
+static uint32_t first_new_number(const struct decide *decide, const struct run *run)
+{
+    const struct bytes prefix = bytes_of(run->id.byte, sizeof run->id);
+    for (size_t i = 0; i < decide->changes.count; i++) {
+        const struct change *change = &decide->changes.rows[i];
+        if (change->is_new && change->write.table == TABLE_COMPENSATION &&
+            bytes_have_prefix(change->write.key, prefix))
+            return be32_get(change->write.key.data + prefix.size);
+    }
+    return UINT32_MAX;
+}
+
 enum pawl_error wf_discards_finish(struct decide *decide, struct run *run,
                                    const struct discards *discards)
 {
-    const bool may_postpone = decide->context->level >= LEVEL_HIGHER_LIMITS;
-    size_t at = 0;
-    for (; at < discards->count && (at < DELETIONS_MAX || !may_postpone); at++)
-        TRY(row_delete(decide, run->id, discards->numbers[at]));
+    const bool may_postpone = decide->context->level >= LEVEL_HIGHER_LIMITS &&
+                              discards->count > 1 && /* a timer is a write too */
+                              decide->changes.count + discards->count > DELETIONS_MAX;
 
-    for (; at < discards->count; at += DELETIONS_MAX) {
-        const size_t left = discards->count - at;
+    /* Deleting a row of this very decision saves its write. */
+    const uint32_t first_new = may_postpone ? first_new_number(decide, run) : 0;
+    size_t postponed = 0;
+    for (size_t i = 0; i < discards->count; i++) {
+        const uint32_t number = discards->numbers[i];
+        if (number >= first_new || decide->changes.count < DELETIONS_MAX)
+            TRY(row_delete(decide, run->id, number));
+        else
+            discards->numbers[postponed++] = number;
+    }
+
+    for (size_t at = 0; at < postponed; at += DELETIONS_MAX) {
+        const size_t left = postponed - at;
         TRY(deletion_postpone(decide, run, &discards->numbers[at],
                               left < DELETIONS_MAX ? left : DELETIONS_MAX));
     }

@@ -30,7 +30,8 @@ struct discards {
 /* Removes an entry from the list, if it is there. The entries before it keep their places. */
 MUST_USE enum pawl_error wf_discard(struct decide *decide, struct run *run, uint32_t number,
                                     struct discards *discards);
-/* Deletes the rows. One decision has no room for all of them, so timers delete the rest. */
+/* Deletes the rows. One decision has no room for all of them, so timers delete the rest.
+ * Overwrites the numbers, but keeps their count. */
 MUST_USE enum pawl_error wf_discards_finish(struct decide *decide, struct run *run,
                                             const struct discards *discards);
 /* Handles a TIMER_DISCARD of the run. */
