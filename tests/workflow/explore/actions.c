@@ -141,7 +141,7 @@ static void attempts_add(struct actions *actions, uint8_t number, bool is_undo)
         attempt_add(actions, kind, number, is_undo);
 }
 
-/* A drain limits its wait for a step with the timer of that step's branch. */
+/* A drain limits its wait for a step or a compensation with the timer of its branch. */
 static bool is_timeout(struct actions *actions, enum timer_kind kind, uint8_t run, uint32_t number)
 {
     struct run_row row;
@@ -150,7 +150,7 @@ static bool is_timeout(struct actions *actions, enum timer_kind kind, uint8_t ru
 
     const struct token_row *tokens = row.tokens.elements;
     for (size_t i = 0; i < row.tokens.count; i++)
-        if (tokens[i].timer == number && branch_state_of(&tokens[i]).tag == BRANCH_DRAINING)
+        if (tokens[i].timer == number && run_row_drains(&row, &tokens[i]))
             return true;
     return false;
 }

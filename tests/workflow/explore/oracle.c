@@ -233,9 +233,8 @@ void oracle_judge_revocation(const struct state *state, const struct work *work,
     if (is_awaited && !state->books.is_forced && !run->is_withdrawn)
         work_fail(state, work, "needless: a drain has revoked the step");
 
-    /* Only a cancel takes a compensation back, to send it again in its own order. */
-    if (calls == &work->undo && !state->books.is_forced && !run->is_stopped &&
-        run->parent == NO_RUN)
+    /* Even a cancel waits for the running attempt of a compensation. */
+    if (calls == &work->undo && !state->books.is_forced && run->parent == NO_RUN)
         work_fail(state, work, "needless: a compensation is interrupted");
 }
 
