@@ -27,7 +27,7 @@ REPAIRS = [
     ('settleRunStep', {'effect': 'done'}), ('migrateRun', {'version': '2.0.0'}),
     ('migrateRun', {'version': '2.0.0', 'renewCompensations': True})]
 NEED_READ = {'getWorkflowResult', 'getRunResult', 'getWorkflowState', 'getRunState', 'downloadFile',
-             'getNamespaceStatistics', 'getDefinitionStatistics'}
+             'getNamespaceStatistics', 'getDefinitionStatistics', 'getLargeValue'}
 # A new field is hidden until workflow/privacy/allowed.c lists it. If it is a payload, add it here.
 OMITTED = {
     '.attributes', '.baggage', '.request', '.variables', 'compensations.input', 'error.data',
@@ -44,7 +44,7 @@ def calls_of(marked: Marked) -> Iterator[Call]:
     known = {'workflowId': ['stopped', 'cart'], 'run': marked.runs.values(),
              'cause': [each['cause'] for each in api.listIncidentCauses()['causes']],
              'name': ['order', 'plain:1'], 'batchId': [marked.batch], 'taskId': [marked.task],
-             'id': [marked.request], 'version': ['1.0.0'], 'type': ['pay'],
+             'id': [marked.request], 'version': ['1.0.0'], 'type': ['pay'], 'valueId': [64 * '0'],
              'fileId': [marked.file['$file'].partition('/')[2]]}
     for operation in api.document.operations.values():
         if operation.method != 'GET' or '{namespace}' not in operation.path:

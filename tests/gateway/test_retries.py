@@ -19,7 +19,7 @@ DATA = {'b': [1, {'y': 'é', 'x': None}], 'a': 2}
 EVENT = {'type': 'ping', 'data': DATA}
 # These change no stored data, or have a sequence number or a fence.
 WITHOUT_KEY = {'logIn', 'logOut', 'pollSteps', 'reportSteps', 'leaveWorker', 'reportProgress',
-               'saveCheckpoint', 'readTurns'}
+               'saveCheckpoint', 'readTurns', 'readStepInput'}
 WITHOUT_KEY |= {'sendCalls'}  # each call has its own; see test_calls.py
 WITHOUT_KEY |= {'sendMcpMessage'}  # MCP has no keys; mcp/test_definitions.py repeats its starts
 WITHOUT_KEY |= {'uploadFile', 'deleteFile'}  # a file is named by its content

@@ -669,7 +669,7 @@ components:
                  workers-too-old, dispatching, step-running, limit, timer, event, retry, incident,
                  paused, yielding, child-workflow, queued, run-limit, delayed,
                  compensation, failed, detached, human-task, draining,
-                 unknown-outcomes, workers-too-old]
+                 unknown-outcomes]
           x-from: because
           x-values:
             nobody-serves: no-worker

@@ -185,6 +185,8 @@ def case_children_are_listed_or_deleted(test):
 
     gateway = Gateway(test).start()
     path = '/v1/namespaces/default/workflows/b?children=true&reason=again'
+    assert gateway.delete(path).json['reason'] == 'children-remain'
+    path += '&onlyThese=true'
     assert gateway.delete(path, token=token_of(test, 'reader', 'read')).status == 403
     first, second = (gateway.delete(path, headers={'Idempotency-Key': 'k'}).json for _ in range(2))
     assert first == second and first['deletedChildCount'] == 2 and statuses(first) == left

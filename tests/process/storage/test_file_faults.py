@@ -166,6 +166,7 @@ def test_a_killed_command_can_be_repeated(test: Any) -> None:
     test.pawl_ok('backup', 'create', backup)
 
     data = Path(test.path('restored'))
+    del test.environment['PAWL_FILES']  # whose store already has the file
     restore = ('backup', 'restore', backup, '--data', data, '--once')
     test.pawl_killed_at('backup-file-drafted', *restore)
     test.pawl_ok(*restore)

@@ -65,10 +65,12 @@ const instructions = {
   fail: () => Promise.reject(new pawl.StepError('failed')),
   crash: () => Promise.reject(new Error('crashed')),
   reject: () => Promise.reject(new pawl.RejectedError('no')),
-  inflate: ({ name, bytes }, { ctx }) =>
-    name === 'continue'
-      ? ctx.continueWith([{ op: 'note', label: 'x'.repeat(bytes) }])
-      : pawl.step('work')(bytes ? 'x'.repeat(bytes) : 'cut 🎉'.slice(0, 5)),
+  inflate({ name, bytes }, { ctx }) {
+    const text = bytes ? 'x'.repeat(bytes) : 'cut 🎉'.slice(0, 5);
+    return name === 'continue'
+      ? ctx.continueWith([{ op: 'note', label: text }])
+      : pawl.step('work')(text);
+  },
   continue: ({ do: block }, { ctx }) => ctx.continueWith(() => block),
 
   async repeat({ count, do: block }, frame) {

@@ -192,7 +192,7 @@ class Wait(TypedDict):
         "no-worker", "workers-busy", "workers-drained", "workers-disconnected", "workers-too-old",
         "dispatching", "step-running", "limit", "timer", "event", "retry", "incident", "paused",
         "yielding", "child-workflow", "queued", "run-limit", "delayed", "compensation", "failed",
-        "detached", "human-task", "draining", "unknown-outcomes", "workers-too-old",
+        "detached", "human-task", "draining", "unknown-outcomes",
     ]
     message: str
     values: NotRequired[dict[str, Any]]
