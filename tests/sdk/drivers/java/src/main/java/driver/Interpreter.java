@@ -74,7 +74,8 @@ public final class Interpreter {
         case "replay" -> replay(request.get("turns"));
         default -> throw new IllegalArgumentException("unknown request " + request);
       }
-      System.out.println(answer);
+      System.out.writeBytes(Json.write(answer)); // As text, half of a character would become "?".
+      System.out.println();
       answer.removeAll();
     }
   }
