@@ -1,5 +1,6 @@
 """Fills a node with rows of every kind, and checks that they have survived."""
 
+import copy
 import subprocess
 
 from answers import lost_values
@@ -56,7 +57,15 @@ def read_everything(test):
 
 
 def assert_whole(test, before):
-    assert lost_values(before, read_everything(test)) == []
+    # Errors are grouped under new IDs, but a stored batch may select by an earlier one.
+    before = copy.deepcopy(before)
+    for cause in before['incident ls']['causes']:
+        for error in cause.get('errors', ()):
+            found = ask(test, f"wf ls --query '@cause = \"{error.pop('cause')}\"'")['workflows']
+            assert [each['workflowId'] for each in found] == ['ask']
+
+    lost = lost_values(before, read_everything(test))
+    assert lost == [], lost
     serve(test, 'echo', 'cat')
     serve(test, 'later', 'cat')
     assert ask(test, 'wf result parent') == [{'amount': 1}, {}]

@@ -9,8 +9,9 @@ from releases import ROOT, WITH_GATEWAY
 DOCUMENT = 'docs/reference/openapi.json'
 WORKFLOWS = '/v1/namespaces/{namespace}/workflows'
 # The changelog has the upgrade step of each.
-INTENDED_BREAKS = [f'{operation} status in query: value failed is removed'
-                   for operation in ('countWorkflows', 'listWorkflows')]
+INTENDED_BREAKS = ['AssignedStep: member input may now be absent',
+                   *(f'{operation} status in query: value failed is removed'
+                     for operation in ('countWorkflows', 'listWorkflows'))]
 
 
 def _read(tree):

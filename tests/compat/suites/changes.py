@@ -38,6 +38,9 @@ CHANGES: tuple[Change, ...] = (
         'test_function_values::'
         'test_the_secret_of_a_model_arrives_masked_with_a_warning[Login-password5]': 'failed',
     }),
+    Change('A value of more than 1 MiB was rejected.', {
+        'TestOversizedValuesAreErrors': 'failed',
+    }),
     Change('A function completed although it dropped work or an error.', {
         'function-endings::forEach logs one line': 'failed',
         'function-losers::the loser of a race is listed if it still runs at the return': 'failed',

@@ -13,7 +13,5 @@ test('inner loops do not displace an outer one', () => {
 
 test('a dry run shows the room for results', () => {
   const loop = { task: '/each', items: [], results: 3, remainingBytes: 2048, remainingNodes: 9 };
-  expect(collectedFacts([loop])).toEqual([
-    ['Results of each', '3 kept; room for 2 KiB'],
-  ]);
+  expect(collectedFacts([loop])).toEqual([['Results of each', '3 kept; room for 2 KiB']]);
 });
