@@ -61,7 +61,7 @@ def assert_whole(test, before):
     before = copy.deepcopy(before)
     for cause in before['incident ls']['causes']:
         for error in cause.get('errors', ()):
-            found = ask(test, f"wf ls --query '@cause = \"{error.pop('cause')}\"'")['workflows']
+            found = ask(test, f"wf ls '@cause = \"{error.pop('cause')}\"'")['workflows']
             assert [each['workflowId'] for each in found] == ['ask']
 
     lost = lost_values(before, read_everything(test))

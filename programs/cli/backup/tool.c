@@ -51,8 +51,10 @@ static _Noreturn void tool_become(const char *path, const char *const *words, in
     else if (input_fd != STDIN_FILENO) /* opened again, the file has a position of its own */
         input_fd = file_open_regular(input, &(uint64_t){0}, NULL);
 
+    char *const *unchanged; /* execv changes no word, although its type allows that */
+    memcpy(&unchanged, &words, sizeof unchanged);
     if (dup2(input_fd, STDIN_FILENO) >= 0 && dup2(output_fd, STDOUT_FILENO) >= 0)
-        execv(path, (char *const *)(uintptr_t)words);
+        execv(path, unchanged);
     dprintf(STDERR_FILENO, "cannot execute %s: %s\n", path, strerror(errno));
     _exit(CANNOT_EXECUTE);
 }

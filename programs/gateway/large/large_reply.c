@@ -9,6 +9,7 @@
 #include "programs/gateway/base/members.h"
 #include "programs/gateway/http/bounds.h"
 #include "programs/gateway/http/reply.h"
+#include "proto/value/counted.h"
 
 enum { ROOM_CHECK_MS = 100 };
 
@@ -99,7 +100,7 @@ void large_reply_result(struct request *request, struct bytes result)
 
     struct buffer rest = {0}, prefix = {0};
     struct members at = members_of(result);
-    pack_map(&rest, at.count - 1);
+    const struct counted others = counted_map(&rest);
     while (members_next(&at)) {
         if (text_is(at.key, "output")) {
             source.value = at.value;
@@ -108,6 +109,7 @@ void large_reply_result(struct request *request, struct bytes result)
         pack_string(&rest, at.key);
         pack_value(&rest, at.value);
     }
+    counted_close(others);
 
     const struct response *response = operation_response(request->operation, MHD_HTTP_OK);
     if (!rest.is_failed)

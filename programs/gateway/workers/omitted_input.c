@@ -6,6 +6,7 @@
 #include "programs/gateway/base/fields.h"
 #include "programs/gateway/base/members.h"
 #include "proto/text/base64.h"
+#include "proto/value/counted.h"
 #include "proto/value/handle.h"
 
 static void step_pack(struct bytes step, struct buffer *out)
@@ -16,7 +17,7 @@ static void step_pack(struct bytes step, struct buffer *out)
     }
 
     struct members at = members_of(step);
-    pack_map(out, at.count + 1);
+    const struct counted members = counted_map(out);
     while (members_next(&at)) {
         if (!text_is(at.key, "input")) {
             pack_string(out, at.key);
@@ -28,6 +29,7 @@ static void step_pack(struct bytes step, struct buffer *out)
         pack_text(out, "inputReference");
         base64_pack(at.value, out);
     }
+    counted_close(members);
 }
 
 void inputs_omit(struct bytes answer, struct buffer *out)

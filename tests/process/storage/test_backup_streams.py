@@ -5,7 +5,7 @@ import re
 import subprocess
 from pathlib import Path
 
-from cluster import DEADLINE_S, ROOT, Node, Outcome, Test
+from cluster import DEADLINE_S, Node, Outcome, Test
 
 DEFINITION = """
 document: { dsl: '1.0.3', namespace: default, name: one, version: '1.0.0' }

@@ -199,11 +199,11 @@ static struct bytes handle_of(struct bytes member, uint8_t id)
 
 static int pairs_make(void **)
 {
-    for (uint8_t i = 0; i < COUNT_OF(members); i++) {
+    for (size_t i = 0; i < COUNT_OF(members); i++) {
         struct pair *pair = &pairs[i];
         pair->real.member =
             members[i] != nullptr ? value_of(members[i]) : BYTES_LITERAL("\xc4\2\0\1");
-        pair->lifted.member = handle_of(pair->real.member, i);
+        pair->lifted.member = handle_of(pair->real.member, (uint8_t)i);
         for (size_t k = 0; k < COUNT_OF(inputs); k++) {
             pair->real.inputs[k] = output_of(inputs[k], value_null, pair->real.member);
             pair->lifted.inputs[k] = output_of(inputs[k], value_null, pair->lifted.member);

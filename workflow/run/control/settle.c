@@ -49,7 +49,7 @@ static enum pawl_error selection_record(struct decide *decide, struct run *run,
     /* A single completion has its result in the next history event. */
     const bool has_results = token == NULL || !completes(&settlements[0], token);
     const size_t begin = out->size;
-    pack_map(out, 2 + decide->command->control.continues_overdue);
+    const struct counted record = counted_map(out);
     pack_optional_flag(out, "renewDeadline", decide->command->control.continues_overdue);
     pack_pair_string(out, "effect",
                      bytes_string(step_effect_name(decide->command->control.effect)));
@@ -66,6 +66,7 @@ static enum pawl_error selection_record(struct decide *decide, struct run *run,
         }
         counted_close(step);
     }
+    counted_close(record);
 
     assert(run->event_count > 0 && run->events[0].kind == EV_CONTROLLED);
     run->event_bytes += out->size - begin;
