@@ -340,6 +340,8 @@ public final class Program {
   public void checkJobInput(String operation, byte[] json) {
     if (start.path("mayFail").asBoolean()) {
       Excess.checkJobInput(operation, json);
+    } else if (Json.repair(json) != json) {
+      throw misuse("the input of " + operation + " has a string that is cut inside a character");
     }
   }
 
