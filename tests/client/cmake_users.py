@@ -72,7 +72,7 @@ def main():
         assert 'Total Tests: 0' in run('ctest', '--test-dir', build, '-N')
         cache = (build / 'CMakeCache.txt').read_text()
         needed = set(re.findall(r'^(\w+)_MODULE_NAME:INTERNAL=.', cache, re.M))
-        assert needed == {'MSGPACK', 'SODIUM', 'YAML'}, needed
+        assert needed == {'MSGPACK', 'SODIUM', 'YAML', 'ZSTD'}, needed
         assert 'cmocka' not in cache
     print('find_package and FetchContent both provide pawl::pawl')
 
