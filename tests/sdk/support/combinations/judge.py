@@ -21,12 +21,19 @@ def _is_named(facts, run, work, or_noted=False):
     return ending.has_incident or any(entry.endswith(f'/{work.label}') for entry in entries)
 
 
+def _is_reversed(facts, run, work):
+    """A run's own `compensate` does not concern the steps that follow it."""
+    step = facts.steps[work.label]
+    later = run.ops[run.ops.index(step):] if step in run.ops else run.ops
+    return any(facts.is_finished(each)
+               and (facts.status(each) != 'completed'
+                    or {'op': 'compensate'} in (later if each is run else each.ops))
+               for each in facts.ancestry(run))
+
+
 def effects(facts):
     """Every effect is kept, compensated afterwards or named."""
     for run in filter(facts.is_finished, facts.runs):
-        is_reversed = any(facts.is_finished(each) and (facts.status(each) != 'completed'
-                                                       or {'op': 'compensate'} in each.ops)
-                          for each in facts.ancestry(run))
         for work in facts.works(run):
             kind = facts.kind(work)
             if kind in ('undo', 'render') or not work.is_done or f'undo {work.label}' in facts.work:
@@ -36,7 +43,8 @@ def effects(facts):
                 is_fine = (not is_lost or run.function['mayFail']
                            or _is_named(facts, run, work, or_noted=True))
             else:
-                is_unwanted = kind == 'book' and is_reversed and not facts.is_final(run, work)
+                is_unwanted = (kind == 'book' and _is_reversed(facts, run, work)
+                               and not facts.is_final(run, work))
                 is_fine = not (is_lost or is_unwanted) or _is_named(facts, run, work)
             if not is_fine:
                 yield f'{work.label} stands, and nothing names it'
