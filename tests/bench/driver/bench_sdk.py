@@ -1,4 +1,4 @@
-"""Measure the SDKs against libpawl and Restate, or the memory of their workers."""
+"""Measure the SDKs: rates against libpawl and Restate, memory, large steps and sandboxes."""
 
 import argparse
 import contextlib
@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 
 import bench_restate
+import sdk_costs
 from figures import Figures, alternate
 from gateway_load import measure_load, measure_native, warm_up
 from harness import (
@@ -36,6 +37,7 @@ PROGRAMS: dict[str, list[object]] = {
     'java': ['java', '-Xmx64m', '-XX:+ExitOnOutOfMemoryError', '-jar', JAVA_BENCH],
     'python': [sys.executable, HERE / 'python_worker.py'],
 }
+PARTS = ('rate', 'memory', 'large', 'sandbox')
 WARM_UP_SECONDS = 15  # JavaScript needs it
 JAVA_WARM_UP_SECONDS = 60  # two JIT compilers share the cores with the cluster
 RESTATE_SECONDS_MIN = 10  # Restate needs several seconds to reach its rate
@@ -102,6 +104,8 @@ def measure_memory(options: argparse.Namespace, language: str) -> Figures:
 
 
 def describe(figures: Figures, name: str) -> str:
+    if name.endswith('_ratio'):
+        return f'{name:<36}{figures[name]:8.1f}  {sdk_costs.verdict(name, figures[name])}'
     if not name.endswith('_steps_per_s'):
         return f'{name:<36}{figures[name]:8.1f}'
     bases = [base for base in ('native', 'restate') if f'{base}_steps_per_s' in figures]
@@ -112,19 +116,29 @@ def describe(figures: Figures, name: str) -> str:
 def add_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument('--language', choices=PROGRAMS, action='append', dest='languages')
     add_shared(parser, concurrency=256, seconds=4, payload=200)
-    add_number(parser, 'runs', 3, 'runs that measure rates', zero=True)
+    add_number(parser, 'runs', 3, 'runs that measure rates and CPU times', zero=True)
     add_number(parser, 'memory', 1_000_000, "steps before a worker's size is read", zero=True)
+    parser.add_argument('--only', choices=PARTS, help='measure only this part')
     bench_restate.add_partitions(parser)
     add_json(parser)
 
 
 def main(options: argparse.Namespace) -> None:
-    build('programs', 'steps', 'http_load', 'documents')
-    run(ROOT / 'scripts' / 'build-sdks')
+    parts = {options.only} if options.only else set(PARTS)
     languages = options.languages or list(PROGRAMS)
-    figures = measure_rates(options, languages)
-    for language in languages if options.memory else ():
+    build('programs', *(('steps', 'http_load', 'documents') if parts & {'rate', 'memory'} else ()))
+    if {'go', 'java'} & set(languages):
+        run(ROOT / 'scripts' / 'build-sdks')
+    elif 'typescript' in languages:
+        run(ROOT / 'scripts' / 'build-typescript')
+
+    figures = measure_rates(options, languages) if 'rate' in parts else {}
+    for language in languages if options.memory and 'memory' in parts else ():
         figures |= measure_memory(options, language)
+    for language in languages if options.runs and 'large' in parts else ():
+        figures |= sdk_costs.measure_large(language, options.runs)
+    if options.runs and 'sandbox' in parts:
+        figures |= sdk_costs.measure_sandboxes(languages, options.runs)
     if options.json:
         print(json.dumps({name: round(value, 1) for name, value in figures.items()}))
     else:

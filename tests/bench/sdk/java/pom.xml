@@ -15,6 +15,11 @@
       <artifactId>pawl</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>example.pawl</groupId>
+      <artifactId>pawl-test</artifactId>
+      <version>${project.version}</version>
+    </dependency>
   </dependencies>
 
   <build>
