@@ -10,7 +10,7 @@ pawl_room(client
 # What programs link: the rooms below it in one library that shows nothing but pawl_*.
 add_library(pawl_shared SHARED
   $<TARGET_OBJECTS:pawl_client> $<TARGET_OBJECTS:pawl_wire> $<TARGET_OBJECTS:pawl_noise>
-  $<TARGET_OBJECTS:pawl_proto>)
+  $<FILTER:$<TARGET_OBJECTS:pawl_proto>,EXCLUDE,arena_try>) # no jumps in a host's threads
 set_target_properties(pawl_shared PROPERTIES
   OUTPUT_NAME pawl SOVERSION 1
   LINK_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/libpawl.map)

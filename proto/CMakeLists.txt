@@ -9,6 +9,6 @@ pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1)
 
 pawl_room(proto
-  FOLDERS base value large text reasons codec chaos messages names repairs streams
+  FOLDERS base memory value large text reasons codec chaos messages names repairs streams
   LIBRARIES PkgConfig::MSGPACK PkgConfig::SODIUM PkgConfig::YAML PkgConfig::ZSTD)
 pawl_hot(large/member.c value/value.c)

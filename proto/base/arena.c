@@ -41,28 +41,38 @@ static bool chunk_add(struct arena *arena, size_t size)
     return true;
 }
 
-/* For the limit's sake. */
-static void *refuse(struct arena *arena)
+void (*arena_exhaustion_handler)(const struct arena *arena, enum arena_refusal refusal);
+
+static void *refuse(struct arena *arena, enum arena_refusal refusal, struct buffer *held)
 {
-    arena->is_past_limit = true;
+    arena->is_past_limit |= refusal == ARENA_PAST_LIMIT;
+    if (held != NULL)
+        buffer_done(held);
+    if (arena_exhaustion_handler != NULL)
+        arena_exhaustion_handler(arena, refusal);
     return NULL;
 }
 
-void *arena_room_slowly(struct arena *arena, size_t size)
+void *arena_room_for(struct arena *arena, size_t size, struct buffer *held)
 {
     const size_t left = limit_of(arena) - arena->used;
     if (size > left)
-        return refuse(arena);
+        return refuse(arena, ARENA_PAST_LIMIT, held);
     size = (size + ARENA_ALIGNMENT - 1) / ARENA_ALIGNMENT * ARENA_ALIGNMENT;
     if (size > left)
-        return refuse(arena);
+        return refuse(arena, ARENA_PAST_LIMIT, held);
     if ((arena->chunks == NULL || size > (size_t)(arena->end - arena->at)) &&
         !chunk_add(arena, size))
-        return NULL;
+        return refuse(arena, ARENA_MALLOC_FAILED, held);
     void *at = arena->at;
     arena->at += size;
     arena->used += size;
     return at;
+}
+
+void *arena_room_slowly(struct arena *arena, size_t size)
+{
+    return arena_room_for(arena, size, NULL);
 }
 
 struct bytes arena_copy(struct arena *arena, struct bytes bytes)

@@ -5,6 +5,9 @@
  *    memory.
  * 3. Each chunk is twice the one before it, and a reset keeps the largest up to
  *    ARENA_KEPT_BYTES_MAX: a loop of commands allocates nothing in its steady state.
+ * 4. The arena of an arena_try (proto/memory/arena_try.h) never returns NULL: its exhaustion
+ *    abandons that call. Code that only runs in such a call, as a decision does, checks no
+ *    allocation. All other code checks each one, as the comments below describe.
  */
 #ifndef PAWL_PROTO_ARENA_H
 #define PAWL_PROTO_ARENA_H
@@ -26,6 +29,13 @@ struct arena {
 
 enum { ARENA_ALIGNMENT = alignof(max_align_t) };
 
+enum arena_refusal { ARENA_PAST_LIMIT, ARENA_MALLOC_FAILED };
+
+/* Called before an arena returns NULL, and may not return. Only arena_try sets it. */
+extern void (*arena_exhaustion_handler)(const struct arena *arena, enum arena_refusal refusal);
+
+/* Inside arena_take: like arena_room, but frees the buffer before it reports a failure. */
+void *arena_room_for(struct arena *arena, size_t size, struct buffer *held);
 /* Inside arena_room: from a new chunk. */
 void *arena_room_slowly(struct arena *arena, size_t size);
 
@@ -71,7 +81,7 @@ void arena_done(struct arena *arena);
 static inline void *arena_array(struct arena *arena, size_t count, size_t element_size)
 {
     if (element_size != 0 && count > SIZE_MAX / 2 / element_size)
-        return NULL;
+        return arena_room_slowly(arena, SIZE_MAX);
     return arena_alloc(arena, count * element_size);
 }
 

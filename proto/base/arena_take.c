@@ -2,8 +2,14 @@
 
 struct bytes arena_take(struct arena *arena, struct buffer *buffer)
 {
-    const char *copy = buffer->is_failed ? NULL : arena_string(arena, buffer_bytes(buffer));
-    const struct bytes taken = bytes_of(copy, copy != NULL ? buffer->size : 0);
+    const size_t size = buffer->size;
+    uint8_t *copy = arena_room_for(arena, buffer->is_failed ? SIZE_MAX : size + 1, buffer);
+    if (copy == NULL)
+        return bytes_of(NULL, 0);
+
+    if (size > 0)
+        memcpy(copy, buffer->data, size);
+    copy[size] = '\0';
     buffer_done(buffer);
-    return taken;
+    return bytes_of(copy, size);
 }

@@ -31,7 +31,7 @@ bool arena_array_grow(struct arena *arena, void *array, size_t *capacity, size_t
     const size_t wanted = capacity_for(*capacity, count, element_size);
     void *elements;
     memcpy(&elements, array, sizeof elements);
-    void *grown = wanted != 0 ? arena_room(arena, wanted * element_size) : NULL;
+    void *grown = arena_room(arena, wanted != 0 ? wanted * element_size : SIZE_MAX / 2 + 1);
     if (grown == NULL)
         return false;
     if (*capacity > 0)

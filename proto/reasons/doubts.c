@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "proto/base/arena_take.h"
 #include "proto/value/counted.h"
 
 enum { ID_DIGITS = 16 };
@@ -189,9 +190,7 @@ enum pawl_error doubts_pack(struct doubts doubts, struct arena *arena, struct by
     pack_array(&list, (uint32_t)doubts.count);
     for (size_t i = 0; i < doubts.count; i++)
         doubt_pack(&doubts.at[i], &list);
-    if (!list.is_failed)
-        *value_out = arena_copy(arena, buffer_bytes(&list));
-    buffer_done(&list);
+    *value_out = arena_take(arena, &list);
     return value_out->size > 0 ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "proto/base/arena_take.h"
 #include "proto/base/utf8.h"
 #include "proto/value/counted.h"
 
@@ -98,10 +99,9 @@ struct reason reason_add(struct arena *arena, struct reason reason,
             member_pack(&map, &values[i]);
     counted_close(merged);
 
-    const struct bytes copy = arena_copy(arena, buffer_bytes(&map));
-    if (!map.is_failed && copy.data != NULL)
+    const struct bytes copy = arena_take(arena, &map);
+    if (copy.data != NULL)
         reason.values = copy;
-    buffer_done(&map);
     return reason;
 }
 

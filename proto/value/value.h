@@ -100,6 +100,25 @@ bool value_integer(struct bytes value, int64_t *integer_out);
 /* Semantic equality: 1 equals 1.0, maps without regard to order. */
 bool value_equal(struct bytes a, struct bytes b);
 
+/* value_map_part, with a NUL-terminated key. */
+static inline struct bytes value_member(struct bytes map, const char *key)
+{
+    return value_map_part(map, bytes_string(key));
+}
+
+/* The content of a member that is a string, or the empty view. */
+static inline struct bytes value_member_string(struct bytes map, const char *key)
+{
+    return value_map_string(map, bytes_string(key));
+}
+
+/* A member that is an integer, or 0. */
+static inline int64_t value_member_integer(struct bytes map, const char *key)
+{
+    int64_t integer;
+    return value_integer(value_member(map, key), &integer) ? integer : 0;
+}
+
 /* Appending to a buffer; msgpack-c packs. An error shows in buffer->is_failed. */
 void pack_null(struct buffer *buffer);
 void pack_bool(struct buffer *buffer, bool boolean);

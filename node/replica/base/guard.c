@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "proto/memory/arena_try.h"
+
 struct guard {
     const struct engine_work *work;
     struct pawl_diag *diag;
@@ -82,6 +84,7 @@ void __assert_fail(const char *expression, const char *file, unsigned line, cons
         active = NULL;
         snprintf(guard->diag->text, sizeof guard->diag->text, "assertion failed at %s:%u in %s: %s",
                  slash != NULL ? slash + 1 : file, line, function, expression);
+        arena_try_unwind();
         _longjmp(guard->landing, 1);
     }
     fprintf(stderr, "%s: %s:%u: %s: Assertion `%s' failed.\n", program_invocation_short_name, file,

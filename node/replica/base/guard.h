@@ -2,7 +2,7 @@
  *
  * 1. A failed assertion inside a guarded call abandons the call. The engine is pure, so only its
  *    definition cache can be left inconsistent; the caller discards it. Memory that the call had
- *    allocated outside its arena is leaked.
+ *    allocated outside its arena is leaked, unless it is scoped (proto/memory/arena_try.h).
  * 2. Outside a guarded call, and in the store, a failed assertion aborts the process as usual.
  * 3. Test builds (PAWL_FAILPOINTS) apply the same rules, but only to an assertion that the test
  *    expects. Any other aborts, so that containment hides no defect from a test.

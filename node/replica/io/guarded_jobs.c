@@ -1,6 +1,7 @@
 #include "node/replica/io/guarded_jobs.h"
 
 #include "node/replica/base/guard.h"
+#include "proto/memory/arena_try.h"
 
 struct read_call {
     engine_read *read;
@@ -10,10 +11,12 @@ struct read_call {
     enum pawl_error error;
 };
 
+/* No jump may cross the store, which copies rows into the job's arena while a cursor is open. */
 static enum pawl_error store_get(void *self, enum row_table table, struct bytes key,
                                  struct bytes *value_out)
 {
     const struct view *store = ((const struct read_call *)self)->store;
+    ARENA_CHECKED;
     struct guard *guard = guard_suspend();
     const enum pawl_error error = store->get(store->self, table, key, value_out);
     guard_resume(guard);
@@ -25,6 +28,7 @@ static enum pawl_error store_scan(void *self, enum row_table table, struct bytes
                                   size_t *count_out)
 {
     const struct view *store = ((const struct read_call *)self)->store;
+    ARENA_CHECKED;
     struct guard *guard = guard_suspend();
     const enum pawl_error error =
         store->scan(store->self, table, begin, end, row_max, rows_out, count_out);
@@ -37,6 +41,7 @@ static enum pawl_error store_scan_back(void *self, enum row_table table, struct 
                                        size_t *count_out)
 {
     const struct view *store = ((const struct read_call *)self)->store;
+    ARENA_CHECKED;
     struct guard *guard = guard_suspend();
     const enum pawl_error error =
         store->scan_back(store->self, table, begin, end, row_max, rows_out, count_out);
