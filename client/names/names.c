@@ -85,9 +85,7 @@ static void convert(enum api_schema schema, struct bytes value, bool renames_fie
 
 static uint64_t number_of(struct bytes map, const char *key)
 {
-    int64_t number = 0;
-    (void)value_integer(value_map_part(map, bytes_string(key)), &number);
-    return (uint64_t)number;
+    return (uint64_t)value_member_integer(map, key);
 }
 
 static bool is_fence_part(struct bytes key)

@@ -42,7 +42,7 @@ static void member_read(const char *line, const char *key, char *out, size_t siz
     struct buffer value = {0};
     struct bytes text;
     if (json_read(bytes_string(line), NULL, &value, NULL) == PAWL_OK &&
-        value_string(member_of(buffer_bytes(&value), key), &text))
+        value_string(value_member(buffer_bytes(&value), key), &text))
         snprintf(out, size, "%.*s", (int)text.size, (const char *)text.data);
     buffer_done(&value);
 }

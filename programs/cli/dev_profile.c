@@ -196,7 +196,7 @@ void dev_plan_make(const void *self, struct plan *plan)
 {
     const struct dev_profile *profile = self;
     struct config *config = &plan->config;
-    const bool has_default = member_of(config_get(config, "namespaces"), "default").size > 0;
+    const bool has_default = value_member(config_get(config, "namespaces"), "default").size > 0;
     memcpy(plan->secret.root, profile->place->line.secret, KEY_BYTES);
     plan_make(plan);
 

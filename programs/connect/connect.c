@@ -322,7 +322,7 @@ static enum pawl_error types_select(struct service *service, const struct argume
         return PAWL_OK;
     return diag_fail(diag, PAWL_E_INVALID, "nothing to serve: %s has no resource%s",
                      arguments->values[OPTION_RESOURCES],
-                     member_of(resources->document.root, "http").size > 0
+                     value_member(resources->document.root, "http").size > 0
                          ? "; to serve HTTP, name the type: pawl connect http"
                          : "");
 }

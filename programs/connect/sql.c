@@ -28,7 +28,7 @@ static bool is_sql(const char *type)
 
 static bool has_section(const struct resources *resources)
 {
-    const struct bytes section = member_of(resources->document.root, "sql");
+    const struct bytes section = value_member(resources->document.root, "sql");
     return section.size > 0 && !bytes_equal(section, value_empty_map);
 }
 

@@ -27,7 +27,7 @@ static bool flag_read(struct bytes map, const char *key, bool *flag_out)
     const struct bytes text = value_map_string(map, bytes_string(key));
     *flag_out = bytes_equal(text, BYTES_LITERAL("true"));
     return *flag_out || bytes_equal(text, BYTES_LITERAL("false")) ||
-           value_boolean(member_of(map, key), flag_out);
+           value_boolean(value_member(map, key), flag_out);
 }
 
 /* The service had accepted the work, so it may have done part of it, unless it states the effect or
@@ -64,7 +64,7 @@ static struct pawl_problem problem_read(const struct post *post, struct arena *a
         problem.title = text_of(map, "title", arena);
         problem.detail = text_of(map, "detail", arena);
         const char *digits = is_form ? text_of(map, "status", arena) : NULL;
-        if (!value_integer(member_of(map, "status"), &status) && digits != NULL)
+        if (!value_integer(value_member(map, "status"), &status) && digits != NULL)
             status = strtol(digits, NULL, 10);
         if (status >= STATUS_MIN && status <= STATUS_MAX)
             problem.status = (uint32_t)status;

@@ -70,7 +70,7 @@ static enum pawl_error verify_read(const struct document *document, struct bytes
 {
     TRY(scheme_read(document, node, &endpoint->scheme));
     TRY(document_require(document, node, "'verify'", "secret"));
-    struct bytes secret = member_of(node, "secret");
+    struct bytes secret = value_member(node, "secret");
     struct node_elements secrets = node_elements_of(secret);
     if (value_kind_of(secret) != VALUE_ARRAY)
         return secret_add(document, secret, endpoint);
@@ -113,7 +113,7 @@ static enum pawl_error size_read(const struct document *document, struct bytes e
                                                      : *unit == '\0';
     *bytes_out = count * factor;
     if (count > BODY_BYTES_MAX || *bytes_out < 1 << 10 || *bytes_out > BODY_BYTES_MAX)
-        return document_fail(document, member_of(entry, "maxBodySize"),
+        return document_fail(document, value_member(entry, "maxBodySize"),
                              "'maxBodySize' must be from 1KiB to %dMiB, such as 25MiB",
                              BODY_BYTES_MAX >> 20);
     return PAWL_OK;
@@ -123,13 +123,13 @@ static enum pawl_error size_read(const struct document *document, struct bytes e
 static enum pawl_error reading_read(const struct document *document, struct bytes entry,
                                     struct endpoint *endpoint)
 {
-    const struct bytes names = member_of(entry, "query");
+    const struct bytes names = value_member(entry, "query");
     struct bytes name;
     unsigned body;
     TRY(document_choice(document, entry, "body", NAMES("json", "xml", "multipart", "file"), &body));
     endpoint->body = (enum body_format)body;
 
-    const struct bytes local = member_of(entry, "localNames");
+    const struct bytes local = value_member(entry, "localNames");
     if (local.size > 0 && (!value_boolean(local, &endpoint->has_local_names) || body != BODY_XML))
         return document_fail(document, local,
                              "'localNames' must be true or false, and needs 'body: xml'");
@@ -157,7 +157,7 @@ static enum pawl_error token_parameter_check(const struct document *document, st
         is_used |= value_string(listed, &name) && bytes_equal(name, parameter);
     if (!is_used)
         return PAWL_OK;
-    return document_fail(document, member_of(member_of(entry, "verify"), "query"),
+    return document_fail(document, value_member(value_member(entry, "verify"), "query"),
                          "the parameter '%.*s' has the secret, so the path's 'query' and "
                          "'challenge' cannot name it",
                          TEXT_OF(parameter));
@@ -209,7 +209,7 @@ static enum pawl_error later_rule_check(const struct document *document, struct 
     for (const char *const *key =
              NAMES("verify", "maxBodySize", "challenge", "body", "localNames", "query");
          *key != NULL; key++)
-        if (member_of(entry, *key).size > 0)
+        if (value_member(entry, *key).size > 0)
             return document_fail(document, node_key(entry, *key),
                                  "'%s' applies to all of %s; keep it only in the path's first rule",
                                  *key, endpoint->path);
@@ -226,10 +226,10 @@ static enum pawl_error in_read(const struct document *document, struct bytes ent
                             "query", "if", "split", "start", "signal", "event", "reply",
                             "acknowledge", "await")));
     TRY(document_require(document, entry, "a rule", "path"));
-    TRY(path_read(document, member_of(entry, "path"), &path));
+    TRY(path_read(document, value_member(entry, "path"), &path));
     struct endpoint *endpoint = config_endpoint(config, path);
     if (endpoint != NULL && endpoint->namespace_name != config->namespace_name)
-        return document_fail(document, member_of(entry, "path"),
+        return document_fail(document, value_member(entry, "path"),
                              "the namespace %s already has the path %s", endpoint->namespace_name,
                              path);
     if (endpoint != NULL) {
@@ -239,7 +239,7 @@ static enum pawl_error in_read(const struct document *document, struct bytes ent
         endpoint->path = path;
         endpoint->namespace_name = config->namespace_name;
         TRY(document_require(document, entry, "the first rule of a path", "verify"));
-        TRY(verify_read(document, member_of(entry, "verify"), endpoint));
+        TRY(verify_read(document, value_member(entry, "verify"), endpoint));
         TRY(size_read(document, entry, &endpoint->body_bytes_max));
         TRY(document_member(document, entry, "challenge", &endpoint->challenge));
         TRY(reading_read(document, entry, endpoint));
@@ -250,9 +250,9 @@ static enum pawl_error in_read(const struct document *document, struct bytes ent
     TRY(identity_check(document, entry, endpoint, &rule));
     /* Senders retry for longer than a request ID lasts. The default workflow ID identifies the
      * delivery, so rejecting its reuse extends that time to the workflow's retention. */
-    const struct bytes start = member_of(entry, "start");
-    if (start.size > 0 && member_of(start, "workflowId").size == 0 &&
-        member_of(start, "onReuse").size == 0 && member_of(start, "onConflict").size == 0)
+    const struct bytes start = value_member(entry, "start");
+    if (start.size > 0 && value_member(start, "workflowId").size == 0 &&
+        value_member(start, "onReuse").size == 0 && value_member(start, "onConflict").size == 0)
         rule.on_reuse = PAWL_REUSE_REJECT;
     if (!ARENA_RESERVE(document->arena, &endpoint->rules, &endpoint->rule_capacity,
                        endpoint->rule_count + 1))
@@ -264,8 +264,8 @@ static enum pawl_error in_read(const struct document *document, struct bytes ent
 static enum pawl_error section_read(const struct document *document, struct bytes section,
                                     struct config *config)
 {
-    const struct bytes callbacks = member_of(section, "callbacks"),
-                       rules = member_of(section, "in");
+    const struct bytes callbacks = value_member(section, "callbacks"),
+                       rules = value_member(section, "in");
     bool has_callbacks = false;
     struct bytes rule;
     TRY(document_keys(document, section, "the file", NAMES("in", "callbacks", "namespace")));
@@ -294,18 +294,18 @@ enum pawl_error config_read(const char *path, struct config *config_out, struct 
     TRY(document_read(path, &config->arena, &document, diag));
     /* pawl serve passes the webhooks of all namespaces, as pawl.yaml has them. */
     const bool is_excerpt = bytes_have_prefix(bytes_string(path), BYTES_LITERAL(EXCERPT_PREFIX));
-    const struct bytes namespaces = member_of(document.root, "namespaces");
+    const struct bytes namespaces = value_member(document.root, "namespaces");
     struct bytes section = document.root;
-    size_t count = node_elements_of(member_of(section, "in")).left + 1;
+    size_t count = node_elements_of(value_member(section, "in")).left + 1;
     EACH_PAIR (pair, namespaces)
-        count += node_elements_of(member_of(member_of(pair.value, "webhooks"), "in")).left;
+        count += node_elements_of(value_member(value_member(pair.value, "webhooks"), "in")).left;
     config->endpoints = arena_array(&config->arena, count, sizeof *config->endpoints);
     if (config->endpoints == NULL)
         return PAWL_E_NO_MEMORY;
     if (!is_excerpt)
         TRY(section_read(&document, section, config));
     EACH_PAIR (pair, namespaces) {
-        section = member_of(pair.value, "webhooks");
+        section = value_member(pair.value, "webhooks");
         TRY(document_text(&document, pair.key_node, "namespace", &config->namespace_name));
         TRY(section_read(&document, section, config));
     }

@@ -10,7 +10,7 @@ static const struct reply unfinished = {VERDICT_ACCEPTED, MHD_HTTP_ACCEPTED,
 static struct reply result_reply(struct bytes result, struct buffer *content_out,
                                  struct pawl_diag *diag)
 {
-    const struct bytes output = member_of(result, "output");
+    const struct bytes output = value_member(result, "output");
     const struct bytes workflow = value_map_string(result, BYTES_LITERAL("workflowId"));
     const struct bytes status = value_map_string(result, BYTES_LITERAL("status"));
     if (output.size > 0) {
@@ -20,7 +20,7 @@ static struct reply result_reply(struct bytes result, struct buffer *content_out
 
     (void)diag_fail(diag, PAWL_E_NOT_READY, "the status of the workflow %.*s is %.*s",
                     TEXT_OF(workflow), TEXT_OF(status));
-    if (member_of(result, "fault").size == 0)
+    if (value_member(result, "fault").size == 0)
         return unfinished;
     return (struct reply){VERDICT_ACCEPTED, MHD_HTTP_INTERNAL_SERVER_ERROR, "the workflow failed"};
 }

@@ -70,7 +70,7 @@ static enum pawl_error entry_read(const struct document *document, struct bytes 
 {
     TRY(document_member(document, map, "header", &entry->header));
     if (entry->header != NULL && entry->header[strspn(entry->header, NAME_CHARACTERS)])
-        return document_fail(document, member_of(map, "header"),
+        return document_fail(document, value_member(map, "header"),
                              "'header' must be the name of a header, such as X-Gitlab-Token");
     return document_member(document, map, "prefix", &entry->prefix);
 }
@@ -98,7 +98,7 @@ static enum pawl_error content_check(const struct document *document, struct byt
 static enum pawl_error hmac_read(const struct document *document, struct bytes node,
                                  struct scheme *scheme)
 {
-    const struct bytes timestamp = member_of(node, "timestamp");
+    const struct bytes timestamp = value_member(node, "timestamp");
     unsigned algorithm, encoding, secret_encoding;
     TRY(document_require(document, node, "the scheme 'hmac'", "header"));
     TRY(entry_read(document, node, &scheme->signature));
@@ -122,10 +122,10 @@ static enum pawl_error hmac_read(const struct document *document, struct bytes n
 static enum pawl_error parameter_read(const struct document *document, struct bytes node,
                                       struct scheme *scheme)
 {
-    const struct bytes given = member_of(node, "query");
+    const struct bytes given = value_member(node, "query");
     if (given.size == 0)
         return PAWL_OK;
-    if (scheme->kind != SCHEME_TOKEN || member_of(node, "header").size > 0)
+    if (scheme->kind != SCHEME_TOKEN || value_member(node, "header").size > 0)
         return document_fail(document, node_key(node, "query"),
                              "only the scheme 'token' has a 'query' in 'verify', and only in place "
                              "of 'header'");
@@ -153,10 +153,10 @@ enum pawl_error scheme_read(const struct document *document, struct bytes node,
     if (kind == SCHEME_HMAC)
         return hmac_read(document, node, scheme_out);
     for (const char *const *key = NAMES(HMAC_KEYS); *key != NULL; key++)
-        if (member_of(node, *key).size > 0)
+        if (value_member(node, *key).size > 0)
             return document_fail(document, node_key(node, *key), "only the scheme 'hmac' has '%s'",
                                  *key);
-    if (kind != SCHEME_TOKEN && member_of(node, "header").size > 0)
+    if (kind != SCHEME_TOKEN && value_member(node, "header").size > 0)
         return document_fail(document, node_key(node, "header"),
                              "only the scheme 'token' or 'hmac' has a 'header'");
     return entry_read(document, node, &scheme_out->signature);

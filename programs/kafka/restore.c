@@ -152,10 +152,11 @@ static bool dedup_read(struct restore_watch *watch)
     struct bytes quota = {NULL, 0};
     int64_t dedup_ms = 0;
     if (error == PAWL_OK) {
-        struct node_elements quotas = node_elements_of(member_of(page_of(answer), "quotas"));
+        struct node_elements quotas = node_elements_of(value_member(page_of(answer), "quotas"));
         (void)node_element_next(&quotas, &quota);
     }
-    const bool is_set = quota.size > 0 && value_integer(member_of(quota, "dedupMs"), &dedup_ms) &&
+    const bool is_set = quota.size > 0 &&
+                        value_integer(value_member(quota, "dedupMs"), &dedup_ms) &&
                         ((uint64_t)dedup_ms != EVENT_ID_KEPT_MS ||
                          value_map_is_true(quota, BYTES_LITERAL("isDedupSet")));
     watch->dedup_ms = is_set ? (uint64_t)dedup_ms : 0;
@@ -201,7 +202,7 @@ static void end_answered(struct pawl_answer *answer, void *user)
     struct log_position end = {watch->former, -1};
     const bool is_known =
         error == PAWL_E_WRONG_CLUSTER ||
-        (error == PAWL_OK && value_integer(member_of(page_of(answer), "setBackTo"), &end.index));
+        (error == PAWL_OK && value_integer(value_member(page_of(answer), "setBackTo"), &end.index));
     watch->is_asking = false;
     if (!is_known && error != PAWL_E_FORBIDDEN)
         pause_log(watch, "ask pawl about a restore", detail_of(answer));

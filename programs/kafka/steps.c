@@ -67,12 +67,13 @@ static void delivered(void *user, void *token, const rd_kafka_message_t *report)
 static const char *unsupported_find(struct bytes arguments)
 {
     const struct bytes protocol = value_map_string(arguments, BYTES_LITERAL("protocol"));
-    if (member_of(arguments, "message").size == 0)
+    if (value_member(arguments, "message").size == 0)
         return "pawl kafka only publishes a 'message'; to receive records, map their topic to "
                "events or signals and use 'listen'";
     if (protocol.size > 0 && !word_is(protocol, "kafka"))
         return "pawl kafka serves only the protocol kafka";
-    if (member_of(arguments, "authentication").size + member_of(arguments, "secrets").size > 0)
+    if (value_member(arguments, "authentication").size + value_member(arguments, "secrets").size >
+        0)
         return "pawl kafka takes its credentials from its mapping; remove 'authentication' and "
                "secrets from the call";
     return NULL;
@@ -88,8 +89,8 @@ static void header_default(struct message *message, struct arena *arena, const c
 static void message_fill(struct message *message, struct bytes given, const struct pawl_task *task,
                          struct arena *arena)
 {
-    const struct bytes payload = member_of(given, "payload");
-    struct node_pairs headers = node_pairs_of(member_of(given, "headers"));
+    const struct bytes payload = value_member(given, "payload");
+    struct node_pairs headers = node_pairs_of(value_member(given, "headers"));
     struct node_pair header;
     message->key = bytes_string(pawl_task_workflow_id(task));
     message->value = message_json(message, arena, payload.size > 0 ? payload : value_empty_map);
@@ -122,7 +123,7 @@ static enum pawl_task_state step_publish(struct pawl_task *task, void *user)
         return PAWL_TASK_DONE;
     }
     arena_reset(&steps->scratch);
-    message_fill(&message, member_of(arguments, "message"), task, &steps->scratch);
+    message_fill(&message, value_member(arguments, "message"), task, &steps->scratch);
     const rd_kafka_resp_err_t error =
         producer_send(&steps->producer, &message, RD_KAFKA_PARTITION_UA, task);
     if (error == RD_KAFKA_RESP_ERR_NO_ERROR)

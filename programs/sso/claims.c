@@ -43,13 +43,13 @@ enum pawl_error claims_set(struct bytes *claims, const char *name, struct bytes 
 enum pawl_error claims_add_user_info(struct bytes *claims, struct bytes user_info,
                                      struct arena *arena, struct pawl_diag *diag)
 {
-    const struct bytes email = member_of(*claims, "email");
+    const struct bytes email = value_member(*claims, "email");
     struct buffer members = {0};
-    if (!bytes_equal(member_of(*claims, "sub"), member_of(user_info, "sub")))
+    if (!bytes_equal(value_member(*claims, "sub"), value_member(user_info, "sub")))
         return diag_fail(diag, PAWL_E_UNAUTHENTICATED,
                          "the UserInfo response is about another subject than the ID token");
     /* The flag of one source must not verify another address in the other source. */
-    if (!bytes_equal(email, member_of(user_info, "email")))
+    if (!bytes_equal(email, value_member(user_info, "email")))
         TRY(claims_set(email.size > 0 ? &user_info : claims, "email_verified", bytes_of(NULL, 0),
                        arena));
 
@@ -68,12 +68,12 @@ static bool is_true(struct bytes claims, const char *name)
 
 bool claims_have_unverified_email(struct bytes claims)
 {
-    return member_of(claims, "email").size > 0 && !is_true(claims, "email_verified");
+    return value_member(claims, "email").size > 0 && !is_true(claims, "email_verified");
 }
 
 bool claims_have_group_overage(struct bytes claims)
 {
-    return member_of(claims, "groups").size == 0 &&
-           (member_of(member_of(claims, "_claim_names"), "groups").size > 0 ||
+    return value_member(claims, "groups").size == 0 &&
+           (value_member(value_member(claims, "_claim_names"), "groups").size > 0 ||
             is_true(claims, "hasgroups"));
 }

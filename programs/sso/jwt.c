@@ -11,14 +11,9 @@ enum { RSA_BITS_MIN = 2048, NOT_BEFORE_LEEWAY_S = 60 };
 #define REJECT(diag, ...) diag_fail((diag), PAWL_E_UNAUTHENTICATED, __VA_ARGS__)
 #define SECONDS_MAX       1e12
 
-static struct bytes string_of(struct bytes map, const char *key)
-{
-    return value_map_string(map, bytes_string(key));
-}
-
 static bool string_is(struct bytes map, const char *key, const char *expected)
 {
-    return bytes_equal(string_of(map, key), bytes_string(expected));
+    return bytes_equal(value_member_string(map, key), bytes_string(expected));
 }
 
 /* Decodes the part before the next dot into a map, and advances `rest` past the dot. */
@@ -61,25 +56,27 @@ enum pawl_error jwt_parse(struct bytes text, struct arena *arena, struct jwt *jw
     if (!part_decode(&rest, arena, &jwt_out->header) ||
         !part_decode(&rest, arena, &jwt_out->claims))
         return REJECT(diag, "the token is not a well-formed JWT");
-    const struct bytes algorithm = string_of(jwt_out->header, "alg");
+    const struct bytes algorithm = value_member_string(jwt_out->header, "alg");
     if (rest.size == 0 || bytes_equal(algorithm, BYTES_LITERAL("none")))
         return REJECT(diag, "the token is unsigned");
     if (key_type_of(algorithm) == NULL)
         return REJECT(diag,
                       "the token's algorithm '%.*s' is not accepted; use RS256, PS256 or ES256",
                       TEXT_OF(algorithm));
-    if (member_of(jwt_out->header, "crit").size > 0)
+    if (value_member(jwt_out->header, "crit").size > 0)
         return REJECT(diag, "the token requires extensions ('crit') that are not supported");
     return PAWL_OK;
 }
 
 static bool key_fits(struct bytes key, struct bytes header)
 {
-    const struct bytes algorithm = string_of(header, "alg"), id = string_of(header, "kid");
+    const struct bytes algorithm = value_member_string(header, "alg"),
+                       id = value_member_string(header, "kid");
     return string_is(key, "kty", key_type_of(algorithm)) &&
-           (id.size == 0 || bytes_equal(id, string_of(key, "kid"))) &&
-           (member_of(key, "use").size == 0 || string_is(key, "use", "sig")) &&
-           (member_of(key, "alg").size == 0 || bytes_equal(string_of(key, "alg"), algorithm));
+           (id.size == 0 || bytes_equal(id, value_member_string(key, "kid"))) &&
+           (value_member(key, "use").size == 0 || string_is(key, "use", "sig")) &&
+           (value_member(key, "alg").size == 0 ||
+            bytes_equal(value_member_string(key, "alg"), algorithm));
 }
 
 /* Returns NULL for a malformed or weak key. */
@@ -109,8 +106,8 @@ static bool is_signed_with(struct bytes text, const cjose_jwk_t *key)
 
 enum pawl_error jwt_verify(const struct jwt *jwt, struct bytes keys, struct pawl_diag *diag)
 {
-    const struct bytes id = string_of(jwt->header, "kid");
-    const struct bytes algorithm = string_of(jwt->header, "alg");
+    const struct bytes id = value_member_string(jwt->header, "kid");
+    const struct bytes algorithm = value_member_string(jwt->header, "alg");
     bool has_key = false;
     struct bytes key;
     for (struct node_elements all = node_elements_of(keys); node_element_next(&all, &key);) {
@@ -144,10 +141,10 @@ static bool seconds_read(struct bytes value, double *seconds_out)
 static enum pawl_error times_check(struct bytes claims, uint64_t now_ms, uint64_t *left_ms_out,
                                    struct pawl_diag *diag)
 {
-    const struct bytes not_before = member_of(claims, "nbf");
+    const struct bytes not_before = value_member(claims, "nbf");
     const double now_s = (double)now_ms / 1000;
     double start_s = 0, end_s;
-    if (!seconds_read(member_of(claims, "exp"), &end_s))
+    if (!seconds_read(value_member(claims, "exp"), &end_s))
         return REJECT(diag, "the token has no expiry time ('exp')");
     if (not_before.size > 0 && !seconds_read(not_before, &start_s))
         return REJECT(diag, "the token's 'nbf' is not a time");
@@ -185,19 +182,20 @@ static enum pawl_error audience_check(struct bytes audience, const char *const *
 enum pawl_error jwt_claims_check(struct bytes claims, const struct jwt_expectation *expected,
                                  uint64_t *left_ms_out, struct pawl_diag *diag)
 {
-    const struct bytes issuer = string_of(claims, "iss");
+    const struct bytes issuer = value_member_string(claims, "iss");
     if (!string_is(claims, "iss", expected->issuer))
         return REJECT(diag, "the token is from the issuer '%.*s', not from '%s'", TEXT_OF(issuer),
                       expected->issuer);
-    TRY(audience_check(member_of(claims, "aud"), expected->audiences, diag));
+    TRY(audience_check(value_member(claims, "aud"), expected->audiences, diag));
     TRY(times_check(claims, expected->now_ms, left_ms_out, diag));
-    if (string_of(claims, "sub").size == 0)
+    if (value_member_string(claims, "sub").size == 0)
         return REJECT(diag, "the token has no subject ('sub')");
     if (expected->nonce.data == NULL)
         return PAWL_OK;
-    if (expected->nonce.size == 0 || !bytes_equal(string_of(claims, "nonce"), expected->nonce))
+    if (expected->nonce.size == 0 ||
+        !bytes_equal(value_member_string(claims, "nonce"), expected->nonce))
         return REJECT(diag, "the token's nonce belongs to another login");
-    if (member_of(claims, "azp").size > 0 && !string_is(claims, "azp", expected->audiences[0]))
+    if (value_member(claims, "azp").size > 0 && !string_is(claims, "azp", expected->audiences[0]))
         return REJECT(diag, "the token was issued to another client ('azp')");
     return PAWL_OK;
 }

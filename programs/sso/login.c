@@ -65,7 +65,7 @@ void login_logout_url_write(const struct issuer *issuer, struct bytes discovery,
 /* A provider that lists no methods supports Basic (OpenID Connect Discovery, section 3). */
 static bool supports_basic(struct bytes discovery)
 {
-    const struct bytes methods = member_of(discovery, "token_endpoint_auth_methods_supported");
+    const struct bytes methods = value_member(discovery, "token_endpoint_auth_methods_supported");
     struct bytes element, name;
     if (value_kind_of(methods) != VALUE_ARRAY)
         return true;
@@ -140,8 +140,8 @@ enum pawl_error login_claims_fetch(const struct issuer *issuer, struct bytes dis
     fetch.url = issuer->login->groups_url;
     fetch.json = "{\"securityEnabledOnly\":false}";
     TRY(fetch_json(&fetch, arena, &response, diag));
-    const struct bytes groups = member_of(response, "value");
-    if (value_kind_of(groups) != VALUE_ARRAY || member_of(response, "@odata.nextLink").size > 0)
+    const struct bytes groups = value_member(response, "value");
+    if (value_kind_of(groups) != VALUE_ARRAY || value_member(response, "@odata.nextLink").size > 0)
         return diag_fail(diag, PAWL_E_NOT_READY, "%s did not return a complete list of groups",
                          fetch.url);
     return claims_set(claims, "groups", groups, arena);

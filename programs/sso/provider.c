@@ -67,7 +67,7 @@ static enum pawl_error documents_fetch(struct provider *provider, struct arena *
     if (issuer->keys_url == NULL)
         TRY(endpoint_read(*discovery_out, "jwks_uri", arena, &fetch.url, diag));
     TRY(fetch_json(&fetch, arena, &set, diag));
-    *keys_out = member_of(set, "keys");
+    *keys_out = value_member(set, "keys");
     if (value_kind_of(*keys_out) != VALUE_ARRAY)
         return diag_fail(diag, PAWL_E_NOT_READY, "%s is not a JWK set", fetch.url);
     return PAWL_OK;

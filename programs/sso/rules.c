@@ -18,7 +18,7 @@ static enum pawl_error list_require(const struct document *document, struct byte
                                     const char *what, const char *key,
                                     struct node_elements *elements_out)
 {
-    const struct bytes node = member_of(map, key);
+    const struct bytes node = value_member(map, key);
     TRY(document_require(document, map, what, key));
     if (value_kind_of(node) != VALUE_ARRAY || node_elements_of(node).left == 0)
         return document_fail(document, node, "'%s' must be a list that is not empty", key);
@@ -32,14 +32,14 @@ static enum pawl_error url_read(const struct document *document, struct bytes ma
     TRY(document_member(document, map, key, url_out));
     if (*url_out == NULL || url_is_protected(*url_out))
         return PAWL_OK;
-    return document_fail(document, member_of(map, key),
+    return document_fail(document, value_member(map, key),
                          "'%s' must be an https:// URL; http:// is allowed only for loopback", key);
 }
 
 static enum pawl_error secret_read(const struct document *document, struct bytes map,
                                    const char *key, struct secret_source *source_out)
 {
-    const struct bytes node = member_of(map, key);
+    const struct bytes node = value_member(map, key);
     const char *value;
     return node.size > 0 ? secret_source_parse(document, node, key, source_out, &value) : PAWL_OK;
 }
@@ -55,7 +55,7 @@ static enum pawl_error text_take(const struct document *document, struct buffer 
 static enum pawl_error flag_read(const struct document *document, struct bytes map, const char *key,
                                  bool *flag_out)
 {
-    const struct bytes node = member_of(map, key);
+    const struct bytes node = value_member(map, key);
     if (node.size == 0 || value_boolean(node, flag_out))
         return PAWL_OK;
     return document_fail(document, node, "'%s' must be true or false", key);
@@ -69,7 +69,7 @@ static enum pawl_error scopes_append(const struct document *document, struct byt
     struct node_elements scopes = {0};
     struct bytes element;
     code_append(scope, "openid");
-    if (member_of(node, "scopes").size == 0) {
+    if (value_member(node, "scopes").size == 0) {
         code_append(scope, " profile email");
         return PAWL_OK;
     }
@@ -102,7 +102,7 @@ static enum pawl_error login_read(const struct document *document, struct bytes 
     TRY(document_require(document, node, "login", "redirectUrl"));
     TRY(document_member(document, node, "redirectUrl", &login->redirect_url));
     if (!url_has_path(login->redirect_url, SSO_CALLBACK_PATH))
-        return document_fail(document, member_of(node, "redirectUrl"),
+        return document_fail(document, value_member(node, "redirectUrl"),
                              "'redirectUrl' must be the gateway's public URL followed by "
                              "%s, such as https://pawl.example.com%s",
                              SSO_CALLBACK_PATH, SSO_CALLBACK_PATH);
@@ -115,7 +115,7 @@ static enum pawl_error login_read(const struct document *document, struct bytes 
     TRY(document_member(document, node, "session", &session));
     if (session != NULL && (cli_duration(session, &login->session_ms, NULL) != PAWL_OK ||
                             login->session_ms < 1000 || login->session_ms > ISSUED_LIFE_MS_MAX))
-        return document_fail(document, member_of(node, "session"),
+        return document_fail(document, value_member(node, "session"),
                              "'session' must be a duration from 1s to 30d, such as 8h");
     const enum pawl_error error = scopes_append(document, node, &scope);
     TRY(text_take(document, &scope, &login->scope));
@@ -147,7 +147,7 @@ static enum pawl_error permission_read(const struct document *document, struct b
 static enum pawl_error rule_read(const struct document *document, struct bytes node,
                                  struct grant_rule *rule)
 {
-    const struct bytes condition = member_of(node, "if");
+    const struct bytes condition = value_member(node, "if");
     struct node_elements permissions = {0};
     struct bytes text, element;
     TRY(document_keys(document, node, "a rule", NAMES("if", "can")));
@@ -191,7 +191,7 @@ static enum pawl_error value_compile(const struct document *document, struct byt
 static enum pawl_error grants_read(const struct document *document, struct bytes node,
                                    struct issuer *issuer)
 {
-    const struct bytes name = member_of(node, "name"), groups = member_of(node, "groups");
+    const struct bytes name = value_member(node, "name"), groups = value_member(node, "groups");
     struct node_elements rules = {0};
     struct bytes element;
     TRY(document_require(document, node, "an issuer", "name"));
@@ -224,7 +224,7 @@ static enum pawl_error ca_file_read(const struct document *document, struct byte
     if (issuer->ca_file == NULL)
         return PAWL_E_NO_MEMORY;
     if (access(issuer->ca_file, R_OK) != 0)
-        return document_fail(document, member_of(node, "caFile"), "cannot read %s",
+        return document_fail(document, value_member(node, "caFile"), "cannot read %s",
                              issuer->ca_file);
     return PAWL_OK;
 }
@@ -232,7 +232,7 @@ static enum pawl_error ca_file_read(const struct document *document, struct byte
 static enum pawl_error audiences_read(const struct document *document, struct bytes map,
                                       struct issuer *issuer)
 {
-    struct bytes node = member_of(map, "audience");
+    struct bytes node = value_member(map, "audience");
     struct node_elements all = {0};
     if (value_kind_of(node) == VALUE_ARRAY)
         TRY(list_require(document, map, "an issuer", "audience", &all));
@@ -249,7 +249,7 @@ static enum pawl_error audiences_read(const struct document *document, struct by
 static enum pawl_error issuer_read(const struct document *document, struct bytes node,
                                    struct issuer *issuer)
 {
-    const struct bytes login = member_of(node, "login");
+    const struct bytes login = value_member(node, "login");
     TRY(document_keys(document, node, "an issuer",
                       NAMES("url", "audience", "name", "groups", "rules", "login", "keysUrl",
                             "caFile", "token", "allowUnverifiedEmail")));
@@ -283,7 +283,7 @@ enum pawl_error rules_read(const char *path, struct rules *rules_out, struct paw
         TRY(issuer_read(&document, node, issuer));
         for (const struct issuer *other = rules->issuers; other < issuer; other++)
             if (strcmp(other->url, issuer->url) == 0)
-                return document_fail(&document, member_of(node, "url"),
+                return document_fail(&document, value_member(node, "url"),
                                      "the issuer %s is listed twice; merge the two entries, with a "
                                      "list in 'audience'",
                                      issuer->url);

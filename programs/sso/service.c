@@ -67,7 +67,7 @@ enum pawl_error service_credential_read(struct service *service, struct arena *a
     *credential_out = answer_take(answer, arena);
     if (credential_out->data == NULL)
         return PAWL_E_NO_MEMORY;
-    for (struct node_elements all = node_elements_of(member_of(*credential_out, "can"));
+    for (struct node_elements all = node_elements_of(value_member(*credential_out, "can"));
          node_element_next(&all, &element);)
         if (value_string(element, &permission) &&
             bytes_have_prefix(permission, BYTES_LITERAL("issue:")))
@@ -147,7 +147,7 @@ static enum pawl_error current_keys_issue(const struct exchange *exchange,
         const struct reason reason = answer_reason(*answer_out);
         int64_t current = 0;
         if (reason_is(reason, REASON_CREDENTIAL_KEY_REVOKED))
-            (void)value_integer(member_of(reason.values, "generation"), &current);
+            (void)value_integer(value_member(reason.values, "generation"), &current);
         pawl_answer_free(*answer_out);
         *answer_out = NULL;
         if (current <= (int64_t)credential->generation)
@@ -216,7 +216,7 @@ static enum pawl_error claims_accept(struct exchange *exchange, struct bytes cla
     struct pawl_diag cause = {0};
     struct keys keys;
     TRY(service_credential_read(exchange->service, &exchange->arena, &own, diag));
-    const struct grant_input input = {claims, member_of(own, "groups"), clock_wall_ms()};
+    const struct grant_input input = {claims, value_member(own, "groups"), clock_wall_ms()};
     enum pawl_error error =
         grant_decide(exchange->provider->issuer, &input, &exchange->arena, grant, diag);
     if (error == PAWL_OK) {
@@ -262,10 +262,10 @@ static enum pawl_error token_exchange(struct exchange *exchange, struct bytes qu
     TRY(token_verify(exchange, &jwt, bytes_of(NULL, 0), diag));
     /* A logout leaves the ID token in the browser's history. */
     const struct login *login = exchange->provider->issuer->login;
-    if (login != NULL && login->has_logout && member_of(jwt.claims, "nonce").size > 0)
+    if (login != NULL && login->has_logout && value_member(jwt.claims, "nonce").size > 0)
         return diag_fail(diag, PAWL_E_UNAUTHENTICATED,
                          "the token has the 'nonce' of a login; send an access token");
-    exchange->wants_scoped_key = member_of(query, "scoped").size > 0;
+    exchange->wants_scoped_key = value_member(query, "scoped").size > 0;
     return claims_accept(exchange, jwt.claims, reply, diag);
 }
 

@@ -78,7 +78,7 @@ static const char *attribute(const char *name)
 {
     struct buffer event = {0};
     assert_int_equal(json_read(bytes_string(request.publish.event_json), NULL, &event, NULL), 0);
-    const struct bytes member = member_of(buffer_bytes(&event), name);
+    const struct bytes member = value_member(buffer_bytes(&event), name);
     const char *text = member.size > 0 ? json_of(member) : "";
     buffer_done(&event);
     return text;

@@ -183,7 +183,7 @@ static bool is_verified_with(const char *token, const char *user_info)
 {
     struct bytes claims = value_of(token);
     assert_int_equal(claims_add_user_info(&claims, value_of(user_info), &arena, &diag), PAWL_OK);
-    assert_true(bytes_equal(member_of(claims, "email"), value_of("'a'")));
+    assert_true(bytes_equal(value_member(claims, "email"), value_of("'a'")));
     return !claims_have_unverified_email(claims);
 }
 

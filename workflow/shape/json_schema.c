@@ -13,14 +13,9 @@ static const struct {
              {"number", KIND_NUMBER}, {"boolean", KIND_BOOLEAN}, {"null", KIND_NULL}};
 enum { TYPE_COUNT = sizeof types / sizeof types[0] };
 
-static struct bytes keyword(struct bytes schema, const char *name)
-{
-    return value_map_part(schema, bytes_string(name));
-}
-
 static bool has(struct bytes schema, const char *name)
 {
-    return keyword(schema, name).size > 0;
+    return value_member(schema, name).size > 0;
 }
 
 static bool is_false(struct bytes value)
@@ -55,15 +50,15 @@ static const struct shape *part_read(const struct reading *outer, struct bytes s
 
 static unsigned kinds_read(struct bytes schema)
 {
-    const struct bytes type = keyword(schema, "type");
-    struct node_elements values = node_elements_of(keyword(schema, "enum"));
+    const struct bytes type = value_member(schema, "type");
+    struct node_elements values = node_elements_of(value_member(schema, "enum"));
     unsigned kinds = lists(type, BYTES_LITERAL("integer")) ? KIND_NUMBER : 0;
     for (size_t i = 0; i < TYPE_COUNT; i++)
         kinds |= lists(type, bytes_string(types[i].name)) ? types[i].kind : 0;
     if (kinds != 0)
         return kinds;
     if (has(schema, "const"))
-        return value_shape_kind(keyword(schema, "const"));
+        return value_shape_kind(value_member(schema, "const"));
     for (struct bytes value; node_element_next(&values, &value);)
         kinds |= value_shape_kind(value);
     return kinds != 0 ? kinds : KIND_ANY;
@@ -81,20 +76,20 @@ static enum shape_rest rest_read(struct bytes schema)
                                             "dependentSchemas",     "$ref"};
     if (has(schema, "patternProperties"))
         return REST_OPEN;
-    if (is_false(keyword(schema, "additionalProperties")))
+    if (is_false(value_member(schema, "additionalProperties")))
         return REST_CLOSED;
     for (size_t i = 0; i < sizeof extending / sizeof extending[0]; i++)
         if (has(schema, extending[i]))
             return REST_OPEN;
-    if (declares_more(keyword(schema, "then")) || declares_more(keyword(schema, "else")))
+    if (declares_more(value_member(schema, "then")) || declares_more(value_member(schema, "else")))
         return REST_OPEN;
-    return node_pairs_of(keyword(schema, "properties")).left > 0 ? REST_DECLARED : REST_OPEN;
+    return node_pairs_of(value_member(schema, "properties")).left > 0 ? REST_DECLARED : REST_OPEN;
 }
 
 static const struct shape *keywords_read(const struct reading *reading)
 {
-    const struct bytes schema = reading->schema, properties = keyword(schema, "properties");
-    const struct bytes required = keyword(schema, "required");
+    const struct bytes schema = reading->schema, properties = value_member(schema, "properties");
+    const struct bytes required = value_member(schema, "required");
     struct node_pairs pairs = node_pairs_of(properties);
     struct node_elements names = node_elements_of(required);
     struct shape_field *fields =
@@ -113,7 +108,7 @@ static const struct shape *keywords_read(const struct reading *reading)
         if (draft.field_count <= SHAPE_FIELDS_MAX && shape_field_find(&draft, name) == NULL)
             fields[draft.field_count++] = (struct shape_field){name, &shape_any, false};
     if (has(schema, "items") && !has(schema, "prefixItems"))
-        draft.element = part_read(reading, keyword(schema, "items"));
+        draft.element = part_read(reading, value_member(schema, "items"));
     return shape_make(reading->shapes, draft);
 }
 
@@ -153,7 +148,7 @@ static const struct shape *standard_read(const struct reading *outer, struct byt
     if (reference.size > 0)
         return part_read(&reading, reference_follow(reading.shapes, reading.root, reference));
     struct node_elements branches =
-        node_elements_of(keyword(schema, has(schema, "anyOf") ? "anyOf" : "oneOf"));
+        node_elements_of(value_member(schema, has(schema, "anyOf") ? "anyOf" : "oneOf"));
     if (branches.left == 0)
         return keywords_read(&reading);
     const struct shape *shape = &shape_never;
@@ -183,7 +178,7 @@ const struct shape *shape_of_schema(struct shapes *shapes, struct bytes schema, 
 
 static void type_pack(const struct shape *shape, struct buffer *out)
 {
-    const struct bytes declared = keyword(shape->schema, "type");
+    const struct bytes declared = value_member(shape->schema, "type");
     const bool is_integer =
         lists(declared, BYTES_LITERAL("integer")) && !lists(declared, BYTES_LITERAL("number"));
     const uint32_t count = (uint32_t)__builtin_popcount(shape->kinds);
@@ -198,7 +193,8 @@ static void type_pack(const struct shape *shape, struct buffer *out)
 /* A declared field that may be absent is read as null, which its `enum` does not list. */
 static void enum_pack(const struct shape *shape, struct buffer *out)
 {
-    struct node_elements values = node_elements_of(keyword(shape->schema, "enum")), scan = values;
+    struct node_elements values = node_elements_of(value_member(shape->schema, "enum")),
+                         scan = values;
     bool adds_null = (shape->kinds & KIND_NULL) != 0;
     for (struct bytes value; node_element_next(&scan, &value);)
         adds_null &= value_kind_of(value) != VALUE_NULL;
@@ -262,7 +258,7 @@ void shape_keywords_pack(const struct shape *shape, shape_part_writer write, voi
         if (!has(shape->schema, annotations[i]))
             continue;
         pack_text(out, annotations[i]);
-        pack_value(out, keyword(shape->schema, annotations[i]));
+        pack_value(out, value_member(shape->schema, annotations[i]));
     }
     if (has(shape->schema, "enum"))
         enum_pack(shape, out);

@@ -174,11 +174,6 @@ static struct scope scope_at(struct scope scope, struct state state)
     return scope;
 }
 
-static struct bytes part_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 static const struct shape *validated(struct walk *walk, const struct task *task,
                                      const struct shape *shape, struct bytes schema)
 {
@@ -237,7 +232,7 @@ static struct outcome try_visit(struct walk *walk, struct scope scope)
     struct outcome outcome = {
         list_watch(walk, task->first, start_of(scope), scope.variables, &failed.context),
         unreached};
-    scope_bind(walk->flow, &scope, 0, part_of(task->source, "catch"), "as", "error",
+    scope_bind(walk->flow, &scope, 0, value_member(task->source, "catch"), "as", "error",
                spec->error_slot, error);
     scope_test(walk->flow, scope_at(scope, (struct state){error, failed.context}), spec->when);
     scope_test(walk->flow, scope_at(scope, (struct state){error, failed.context}),
@@ -269,7 +264,7 @@ static struct state for_visit(struct walk *walk, struct scope scope)
 {
     const struct task *task = scope.task;
     const struct for_spec *spec = task->spec;
-    const struct bytes names = part_of(task->source, "for");
+    const struct bytes names = value_member(task->source, "for");
     const struct resumed_task *resumed = &shapes_of(walk, task)->resumed;
     const bool is_last = scope.has_started && resumed->is_last_item;
     const struct shape *contexts, *shared = walk->shared;
@@ -418,7 +413,7 @@ static struct state listen_visit(struct walk *walk, struct scope scope)
             : shape_of_kinds(walk->shapes,
                              spec->read == READ_RAW ? KIND_STRING | KIND_NULL : KIND_ANY, origin);
     const struct state round =
-        rounds_visit(walk, scope, &spec->each, part_of(task->source, "foreach"), item);
+        rounds_visit(walk, scope, &spec->each, value_member(task->source, "foreach"), item);
     for (uint32_t i = 0; i < task->filter_count; i++) {
         for (size_t k = 0; k < task->filters[i].key_count; k++)
             template_check(walk, scope, task->filters[i].keys[k].expected);
@@ -448,7 +443,7 @@ static struct state subscription_visit(struct walk *walk, struct scope scope)
     const struct subscription *spec = task->spec;
     const struct shape *message = shape_of_kinds(walk->shapes, KIND_ANY, task_origin(task));
     const struct state round =
-        rounds_visit(walk, scope, &spec->each, part_of(receive->source, "foreach"), message);
+        rounds_visit(walk, scope, &spec->each, value_member(receive->source, "foreach"), message);
     const struct state end = {shape_array(walk->shapes, round.data, task_origin(task)),
                               round.context};
     scope.context = round.context;

@@ -60,21 +60,11 @@ void simulation_set_system_time(struct simulation *simulation, int64_t seconds, 
 
 /* ---- members ---- */
 
-static struct bytes part_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
-static struct bytes text_of(struct bytes map, const char *key)
-{
-    return value_map_string(map, bytes_string(key));
-}
-
 /* Returns 0 unless the member is a positive integer. */
 static uint64_t number_of(struct bytes map, const char *key)
 {
     int64_t number;
-    return value_integer(part_of(map, key), &number) && number > 0 ? (uint64_t)number : 0;
+    return value_integer(value_member(map, key), &number) && number > 0 ? (uint64_t)number : 0;
 }
 
 static enum pawl_error member_reject(struct simulation *simulation, const char *key)
@@ -87,30 +77,31 @@ static enum pawl_error assignment_read(struct simulation *simulation, struct byt
 {
     *held_out = (struct msg_save){.worker.namespace_name = simulation->namespace_name,
                                   .step = (uint32_t)number_of(map, "step")};
-    if (!fence_parse(text_of(map, "fence"), &held_out->fence))
+    if (!fence_parse(value_member_string(map, "fence"), &held_out->fence))
         return member_reject(simulation, "fence");
-    return id128_parse(text_of(map, "run"), &held_out->run) ? PAWL_OK
-                                                            : member_reject(simulation, "run");
+    return id128_parse(value_member_string(map, "run"), &held_out->run)
+               ? PAWL_OK
+               : member_reject(simulation, "run");
 }
 
 /* As the gateway reads it. */
 static struct msg_fault fault_of(struct bytes error)
 {
     bool is_retryable = true;
-    const bool is_stated = value_boolean(part_of(error, "retryable"), &is_retryable);
-    const enum step_effect effect = step_effect_parse(text_of(error, "effect"));
+    const bool is_stated = value_boolean(value_member(error, "retryable"), &is_retryable);
+    const enum step_effect effect = step_effect_parse(value_member_string(error, "effect"));
 
-    return (struct msg_fault){.type = text_of(error, "type"),
-                              .status = (uint32_t)number_of(error, "status"),
-                              .title = utf8_cut(text_of(error, "title"), FAULT_TEXT_BYTES_MAX),
-                              .detail = utf8_cut(text_of(error, "detail"), FAULT_TEXT_BYTES_MAX),
-                              .message = text_of(error, "message"),
-                              .data = error_data_unpack(error),
-                              .is_final = !is_retryable,
-                              .retry_after_ms = number_of(error, "retryAfterMs"),
-                              .effect = (uint8_t)effect,
-                              .is_retryable =
-                                  is_stated && is_retryable && effect != EFFECT_UNSTATED};
+    return (struct msg_fault){
+        .type = value_member_string(error, "type"),
+        .status = (uint32_t)number_of(error, "status"),
+        .title = utf8_cut(value_member_string(error, "title"), FAULT_TEXT_BYTES_MAX),
+        .detail = utf8_cut(value_member_string(error, "detail"), FAULT_TEXT_BYTES_MAX),
+        .message = value_member_string(error, "message"),
+        .data = error_data_unpack(error),
+        .is_final = !is_retryable,
+        .retry_after_ms = number_of(error, "retryAfterMs"),
+        .effect = (uint8_t)effect,
+        .is_retryable = is_stated && is_retryable && effect != EFFECT_UNSTATED};
 }
 
 /* ---- commands ---- */
@@ -135,7 +126,7 @@ static enum pawl_error given_take(struct simulation *simulation, struct bytes *v
 
 static enum pawl_error deploy(struct simulation *simulation)
 {
-    const struct bytes definition = part_of(simulation->request, "definition");
+    const struct bytes definition = value_member(simulation->request, "definition");
     struct buffer text = {0};
     struct bytes source;
     if (definition.size == 0)
@@ -149,8 +140,8 @@ static enum pawl_error deploy(struct simulation *simulation)
         decide(simulation, (struct command){.kind = CMD_DEPLOY, .deploy.source = source});
     buffer_done(&text);
     if (error == PAWL_OK && simulation->namespace_name.size == 0)
-        simulation->namespace_name =
-            arena_copy(&simulation->stage.names, text_of(simulation->answer, "namespace"));
+        simulation->namespace_name = arena_copy(
+            &simulation->stage.names, value_member_string(simulation->answer, "namespace"));
     return error;
 }
 
@@ -158,21 +149,21 @@ static enum pawl_error start(struct simulation *simulation)
 {
     const struct bytes request = simulation->request;
     struct msg_start message = {.namespace_name = simulation->namespace_name,
-                                .definition = text_of(request, "definition"),
-                                .version = text_of(request, "version"),
-                                .workflow_id = text_of(request, "workflowId"),
-                                .baggage = text_of(request, "baggage"),
-                                .input = part_of(request, "input")};
+                                .definition = value_member_string(request, "definition"),
+                                .version = value_member_string(request, "version"),
+                                .workflow_id = value_member_string(request, "workflowId"),
+                                .baggage = value_member_string(request, "baggage"),
+                                .input = value_member(request, "input")};
     const char *problem =
-        part_of(request, "startAt").size > 0
-            ? timestamp_parse_instant(text_of(request, "startAt"), &message.start_at_us)
+        value_member(request, "startAt").size > 0
+            ? timestamp_parse_instant(value_member_string(request, "startAt"), &message.start_at_us)
             : NULL;
     if (problem != NULL)
         return diag_fail(&simulation->diag, PAWL_E_INVALID, "startAt: %s", problem);
 
-    if (bytes_equal(text_of(request, "onConflict"), BYTES_LITERAL("queue")))
+    if (bytes_equal(value_member_string(request, "onConflict"), BYTES_LITERAL("queue")))
         message.on_conflict = ON_CONFLICT_QUEUE;
-    else if (part_of(request, "onConflict").size > 0)
+    else if (value_member(request, "onConflict").size > 0)
         return member_reject(simulation, "onConflict");
     TRY(given_take(simulation, &message.input));
     return decide(simulation, (struct command){.kind = CMD_START, .start = message});
@@ -185,7 +176,7 @@ static enum pawl_error report(struct simulation *simulation)
                                            [REPORT_RETURNED] = "returned",
                                            [REPORT_HANDED_OVER] = "handed-over",
                                            [REPORT_DETACHED] = "detached"};
-    const struct bytes given = part_of(simulation->request, "report");
+    const struct bytes given = value_member(simulation->request, "report");
     struct msg_save held;
     TRY(assignment_read(simulation, given, &held));
 
@@ -193,11 +184,11 @@ static enum pawl_error report(struct simulation *simulation)
                                  .step = held.step,
                                  .fence = held.fence,
                                  .outcome = REPORT_DETACHED,
-                                 .output = part_of(given, "output"),
-                                 .fault = fault_of(part_of(given, "error")),
-                                 .turn = part_of(given, "turn")};
-    while (message.outcome > 0 &&
-           !bytes_equal(bytes_string(outcomes[message.outcome]), text_of(given, "outcome")))
+                                 .output = value_member(given, "output"),
+                                 .fault = fault_of(value_member(given, "error")),
+                                 .turn = value_member(given, "turn")};
+    while (message.outcome > 0 && !bytes_equal(bytes_string(outcomes[message.outcome]),
+                                               value_member_string(given, "outcome")))
         message.outcome--;
 
     /* As in the client library. */
@@ -237,7 +228,7 @@ static enum pawl_error turns(struct simulation *simulation)
 static enum pawl_error lose(struct simulation *simulation)
 {
     struct command command = {.kind = CMD_LEASE_LOST, .lease.session = simulation->stage.session};
-    if (!fence_parse(text_of(simulation->request, "fence"), &command.lease.fence))
+    if (!fence_parse(value_member_string(simulation->request, "fence"), &command.lease.fence))
         return member_reject(simulation, "fence");
     return decide(simulation, command);
 }
@@ -248,14 +239,14 @@ static enum pawl_error event_send(struct simulation *simulation)
     const struct bytes request = simulation->request;
     struct msg_publish message = {
         .namespace_name = simulation->namespace_name,
-        .event = part_of(request, "event"),
-        .is_for_run = bytes_equal(text_of(request, "request"), BYTES_LITERAL("signal")),
-        .workflow_id = text_of(request, "workflowId"),
+        .event = value_member(request, "event"),
+        .is_for_run = bytes_equal(value_member_string(request, "request"), BYTES_LITERAL("signal")),
+        .workflow_id = value_member_string(request, "workflowId"),
         .wants_reply = value_map_is_true(request, BYTES_LITERAL("reply")),
-        .definition = text_of(request, "definition"),
-        .version = text_of(request, "version"),
-        .baggage = text_of(request, "baggage"),
-        .input = part_of(request, "input")};
+        .definition = value_member_string(request, "definition"),
+        .version = value_member_string(request, "version"),
+        .baggage = value_member_string(request, "baggage"),
+        .input = value_member(request, "input")};
     if (message.event.size == 0)
         return member_reject(simulation, "event");
     TRY(given_take(simulation, &message.input));
@@ -267,15 +258,15 @@ static enum pawl_error control(struct simulation *simulation)
     const struct bytes request = simulation->request;
     struct msg_control message = {
         .namespace_name = simulation->namespace_name,
-        .workflow_id = text_of(request, "workflowId"),
-        .act = wf_control_named(text_of(request, "action")),
-        .task = text_of(request, "task"),
+        .workflow_id = value_member_string(request, "workflowId"),
+        .act = wf_control_named(value_member_string(request, "action")),
+        .task = value_member_string(request, "task"),
         .accepts_arguments = value_map_is_true(request, BYTES_LITERAL("acceptArguments")),
         .accepts_doubt = value_map_is_true(request, BYTES_LITERAL("accept")),
         .continues_overdue = value_map_is_true(request, BYTES_LITERAL("renewDeadline")),
-        .output = part_of(request, "output")};
-    if (part_of(request, "options").size > 0)
-        TRY(repair_options_set(&message, part_of(request, "options"), &simulation->diag));
+        .output = value_member(request, "output")};
+    if (value_member(request, "options").size > 0)
+        TRY(repair_options_set(&message, value_member(request, "options"), &simulation->diag));
     TRY(given_take(simulation, &message.output));
     TRY(given_take(simulation, &message.input));
     return decide(simulation, (struct command){.kind = CMD_CONTROL, .control = message});
@@ -283,10 +274,10 @@ static enum pawl_error control(struct simulation *simulation)
 
 static enum pawl_error finish(struct simulation *simulation)
 {
-    const struct bytes error = part_of(simulation->request, "error");
-    struct msg_finish message = {.key = text_of(simulation->request, "key"),
+    const struct bytes error = value_member(simulation->request, "error");
+    struct msg_finish message = {.key = value_member_string(simulation->request, "key"),
                                  .outcome = error.size > 0 ? REPORT_FAILED : REPORT_COMPLETED,
-                                 .output = part_of(simulation->request, "output"),
+                                 .output = value_member(simulation->request, "output"),
                                  .fault = fault_of(error)};
     TRY(given_take(simulation, &message.output));
     return decide(simulation, (struct command){.kind = CMD_FINISH, .finish = message});
@@ -295,9 +286,9 @@ static enum pawl_error finish(struct simulation *simulation)
 static enum pawl_error task_complete(struct simulation *simulation)
 {
     const struct msg_task_act message = {.namespace_name = simulation->namespace_name,
-                                         .id = text_of(simulation->request, "task"),
+                                         .id = value_member_string(simulation->request, "task"),
                                          .act = TASK_COMPLETE,
-                                         .data = part_of(simulation->request, "output")};
+                                         .data = value_member(simulation->request, "output")};
     return decide(simulation, (struct command){.kind = CMD_TASK, .task = message});
 }
 
@@ -326,11 +317,12 @@ static enum pawl_error target_read(struct simulation *simulation, enum request_k
     const struct bytes request = simulation->request;
     const struct view view = shelf_view(&simulation->stage.rows);
     struct msg_target target = {.namespace_name = simulation->namespace_name,
-                                .workflow_id = text_of(request, "workflowId"),
-                                .before = text_of(request, "before"),
-                                .event_id = text_of(request, "id"),
-                                .event_source = text_of(request, "source")};
-    if (part_of(request, "run").size > 0 && !id128_parse(text_of(request, "run"), &target.run))
+                                .workflow_id = value_member_string(request, "workflowId"),
+                                .before = value_member_string(request, "before"),
+                                .event_id = value_member_string(request, "id"),
+                                .event_source = value_member_string(request, "source")};
+    if (value_member(request, "run").size > 0 &&
+        !id128_parse(value_member_string(request, "run"), &target.run))
         return member_reject(simulation, "run");
 
     simulation->is_answer_whole = kind == REQUEST_AWAIT;
@@ -372,7 +364,8 @@ static enum pawl_error request_take(struct simulation *simulation)
     };
 
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
-        if (bytes_equal(bytes_string(kinds[i].name), text_of(simulation->request, "request")))
+        if (bytes_equal(bytes_string(kinds[i].name),
+                        value_member_string(simulation->request, "request")))
             return kinds[i].take != NULL ? kinds[i].take(simulation)
                                          : target_read(simulation, kinds[i].read);
     return member_reject(simulation, "request");
@@ -448,7 +441,8 @@ void simulation_ask(struct simulation *simulation, struct bytes text, struct buf
     if (error == PAWL_OK)
         error = request_take_in(simulation, simulation->namespace_name);
     if (error == PAWL_E_CHUNKS_MISSING) /* a child in another namespace */
-        error = request_take_in(simulation, text_of(simulation->reason.values, "namespace"));
+        error = request_take_in(simulation,
+                                value_member_string(simulation->reason.values, "namespace"));
     const enum pawl_error settled = stage_settle(stage);
     error = error != PAWL_OK ? error : settled;
 

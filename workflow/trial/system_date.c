@@ -144,16 +144,6 @@ static bool mentions(struct bytes value, const struct period *period)
 
 /* ---- requests ---- */
 
-static struct bytes part_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
-static struct bytes text_of(struct bytes map, const char *key)
-{
-    return value_map_string(map, bytes_string(key));
-}
-
 /* Today, in UTC or in the local zone. */
 static struct period today_of(const struct system_date *date)
 {
@@ -170,30 +160,32 @@ static bool supplies_date(const struct system_date *date, struct bytes request)
     const int64_t first_s = date->seconds - (int64_t)SUPPLIED_DAYS * DAY_S;
     const int64_t last_s = date->seconds + (int64_t)SUPPLIED_DAYS * DAY_S;
     const struct period near = {first_s / DAY_S, last_s / DAY_S, first_s, last_s};
-    const struct bytes report = part_of(request, "report");
+    const struct bytes report = value_member(request, "report");
     if (report.size == 0)
         return mentions(request, &near);
-    return mentions(part_of(report, "output"), &near) || mentions(part_of(report, "error"), &near);
+    return mentions(value_member(report, "output"), &near) ||
+           mentions(value_member(report, "error"), &near);
 }
 
 /* Returns whether a member that a replay compares has today's date. */
 static bool has_today(struct bytes command, const struct period *today)
 {
     static const char *const compared[] = {"arguments", "correlate", "workflowId", "name"};
-    if (bytes_equal(text_of(command, "command"), BYTES_LITERAL("human")))
+    if (bytes_equal(value_member_string(command, "command"), BYTES_LITERAL("human")))
         return false;
 
     for (size_t i = 0; i < sizeof compared / sizeof compared[0]; i++)
-        if (mentions(part_of(command, compared[i]), today))
+        if (mentions(value_member(command, compared[i]), today))
             return true;
     return false;
 }
 
 static void warning_pack(struct bytes command, struct buffer *out)
 {
-    const struct bytes source = text_of(command, "source");
+    const struct bytes source = value_member_string(command, "source");
     pack_map(out, 2);
-    pack_pair_string(out, "source", source.size > 0 ? source : text_of(command, "name"));
+    pack_pair_string(out, "source",
+                     source.size > 0 ? source : value_member_string(command, "name"));
     pack_pair_string(out, "message",
                      BYTES_LITERAL("an operation has the system's date, which is not the "
                                    "sandbox's; if the function reads the system's clock, a replay "
@@ -212,7 +204,8 @@ void system_date_check(struct system_date *date, struct bytes request, int64_t v
     }
 
     const struct period today = today_of(date);
-    const struct bytes events = part_of(part_of(part_of(request, "report"), "turn"), "events");
+    const struct bytes events =
+        value_member(value_member(value_member(request, "report"), "turn"), "events");
     struct node_elements commands = node_elements_of(events);
     struct buffer found = {0};
     uint32_t count = 0;

@@ -27,11 +27,6 @@ struct page {
     struct page_summary summary;
 };
 
-static struct bytes member(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 /* Never returns 0, which a cursor has before its first event of that kind. */
 static uint64_t hash_of(uint64_t seed, struct bytes bytes)
 {
@@ -217,7 +212,7 @@ static bool is_assigned(const struct page *page, struct attempt_key key)
 
 static bool is_closed(struct bytes outcome)
 {
-    return member(outcome, "output").size > 0 || member(outcome, "fault").size > 0;
+    return value_member(outcome, "output").size > 0 || value_member(outcome, "fault").size > 0;
 }
 
 /* Reading the assignments of all descendants for each page would be too expensive. So the attempt
@@ -226,7 +221,7 @@ static bool is_lost(const struct page *page, struct attempt_key key)
 {
     const struct page_source *source = page->source;
     if (is_assigned(page, key) ||
-        (source->may_lack_children && !is_closed(member(source->live, "outcome"))))
+        (source->may_lack_children && !is_closed(value_member(source->live, "outcome"))))
         return false;
 
     for (const struct stream_member *at = member_first(page); at != NULL;
@@ -323,13 +318,14 @@ static void running_tell(struct page *page)
 
 static void status_pack(struct page *page, struct bytes outcome)
 {
-    pack_optional_value(page->out, "run", member(outcome, "run"));
-    pack_optional_value(page->out, "status", member(outcome, "status"));
+    pack_optional_value(page->out, "run", value_member(outcome, "run"));
+    pack_optional_value(page->out, "status", value_member(outcome, "status"));
 }
 
 static void status_tell(struct page *page, struct bytes outcome)
 {
-    const uint64_t hash = hash_of(hash_of(0, member(outcome, "run")), member(outcome, "status"));
+    const uint64_t hash =
+        hash_of(hash_of(0, value_member(outcome, "run")), value_member(outcome, "status"));
     if (is_closed(outcome) || hash == page->cursor->status_hash || !event_begin(page, "status"))
         return;
     status_pack(page, outcome);
@@ -340,8 +336,8 @@ static void status_tell(struct page *page, struct bytes outcome)
 /* A continuation has no state until its first turn, so the reader keeps the last one. */
 static void state_tell(struct page *page)
 {
-    const struct bytes state = member(page->source->live, "state");
-    const struct bytes oversized = member(page->source->live, "oversizedState");
+    const struct bytes state = value_member(page->source->live, "state");
+    const struct bytes oversized = value_member(page->source->live, "oversizedState");
     const uint64_t hash = hash_of(hash_of(0, state), oversized);
     if (hash == 0 || hash == page->cursor->state_hash || !event_begin(page, "state"))
         return;
@@ -361,9 +357,9 @@ static void result_tell(struct page *page, struct bytes outcome)
 
     status_pack(page, outcome);
     if (!source->hides_payloads)
-        pack_optional_value(page->out, "output", member(outcome, "output"));
+        pack_optional_value(page->out, "output", value_member(outcome, "output"));
     if (!source->hides_payloads && (source->omissions & FOLLOW_OMIT_ERROR) == 0)
-        pack_optional_value(page->out, "error", member(outcome, "fault"));
+        pack_optional_value(page->out, "error", value_member(outcome, "fault"));
     page->cursor->has_result = true;
     page->summary.has_stored_value = true;
     event_end(page);
@@ -371,7 +367,7 @@ static void result_tell(struct page *page, struct bytes outcome)
 
 static void events_pack(struct page *page)
 {
-    const struct bytes outcome = member(page->source->live, "outcome");
+    const struct bytes outcome = value_member(page->source->live, "outcome");
     if (page->source->hides_payloads) {
         status_tell(page, outcome);
     } else {

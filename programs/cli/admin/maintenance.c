@@ -78,7 +78,7 @@ static enum pawl_error watch_update(struct watch *watch)
                          watch->name);
 
     const int64_t node = member_node_id(member);
-    (void)value_integer(member_of(all.at[0], "votersWanted"), &voters);
+    (void)value_integer(value_member(all.at[0], "votersWanted"), &voters);
     watch->status = statuses_find(&all, node);
     watch->can_spare = cluster_can_spare(all.at, all.count, (uint64_t)node);
     watch->is_caught_up = cluster_has_caught_up(all.at, all.count, (uint64_t)node);
@@ -143,7 +143,7 @@ static const char *service_obstacle(const struct watch *watch)
     if (maintenance_of(watch->status) != MAINTENANCE_OFF)
         return "is still in maintenance";
 
-    EACH_ELEMENT (part, member_of(watch->status, "parts"))
+    EACH_ELEMENT (part, value_member(watch->status, "parts"))
         if (!has_text(part, "state", "ready") && !has_text(part, "name", REPORT_PART_FILE))
             return "has parts that are not ready; pawl cluster status lists them";
     return lag_obstacle(watch);

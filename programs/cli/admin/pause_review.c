@@ -36,15 +36,16 @@ struct review {
 /* A child that starts again is a new run, whose steps have other idempotency keys. */
 static bool has_second_effect(const struct definition *definition, const struct task *task)
 {
-    const struct bytes type = task->call_type, with = member_of(task->source, "with");
-    if (task->is_at_most_once || member_of(member_of(task->source, "run"), "workflow").size > 0)
+    const struct bytes type = task->call_type, with = value_member(task->source, "with");
+    if (task->is_at_most_once ||
+        value_member(value_member(task->source, "run"), "workflow").size > 0)
         return true;
     if (task_states_repetition(definition->tasks, task) || request_has_key(type, with))
         return false;
 
     const struct bytes method = value_map_string(with, BYTES_LITERAL("method"));
     if (bytes_have_prefix(type, BYTES_LITERAL("api.")))
-        return member_of(with, "operation").size > 0 ||
+        return value_member(with, "operation").size > 0 ||
                (method.size > 0 && !http_method_is_idempotent(method));
     return step_may_write_twice(type, with) || bytes_have_prefix(type, BYTES_LITERAL("mail."));
 }
@@ -78,7 +79,7 @@ static enum pawl_error version_read(struct review *review, struct version *versi
         pawl_definition_show(pawl, version->name, version->version, &answer, diag);
     if (error == PAWL_OK) {
         shown.data = pawl_answer_msgpack(answer, &shown.size);
-        version->steps = steps_name(review, member_of(shown, "definition"));
+        version->steps = steps_name(review, value_member(shown, "definition"));
     }
     pawl_answer_free(answer);
     pawl_close(pawl);
@@ -116,7 +117,7 @@ static enum pawl_error steps_find(struct review *review, struct bytes run, const
 static void members_copy(struct bytes from, const char *const *keys, struct buffer *out)
 {
     for (; *keys != NULL; keys++)
-        pack_optional_value(out, *keys, member_of(from, *keys));
+        pack_optional_value(out, *keys, value_member(from, *keys));
 }
 
 static enum pawl_error run_add(struct review *review, struct bytes run)
@@ -144,7 +145,7 @@ static enum pawl_error credential_add(struct review *review, struct bytes creden
 
     const struct counted map = counted_map(out);
     members_copy(credential, NAMES("name"), out);
-    pack_optional_value(out, "permissions", member_of(credential, "can"));
+    pack_optional_value(out, "permissions", value_member(credential, "can"));
     counted_close(map);
     return PAWL_OK;
 }
@@ -166,7 +167,7 @@ static enum pawl_error pages_read(struct review *review, ask_list ask, const cha
         TRY(ask(review->all, &list, &session->answer, &session->diag));
 
         const struct bytes page = session_value(session);
-        EACH_ELEMENT (entry, member_of(page, key))
+        EACH_ELEMENT (entry, value_member(page, key))
             TRY(add(review, entry));
         snprintf(after, sizeof after, "%.*s",
                  TEXT_OF(value_map_string(page, BYTES_LITERAL("next"))));
@@ -252,7 +253,7 @@ enum exit_code pause_review(const struct arguments *arguments)
     bool is_paused = false;
     enum pawl_error error = pawl_cluster_status(session->pawl, &session->answer, &session->diag);
     if (error == PAWL_OK)
-        EACH_ELEMENT (status, member_of(session_value(session), "statuses"))
+        EACH_ELEMENT (status, value_member(session_value(session), "statuses"))
             is_paused |= value_map_is_true(status, BYTES_LITERAL("paused"));
     if (is_paused)
         error = review_read(&review);

@@ -19,9 +19,7 @@ typedef unsigned long long ull;
 /* 0: null. */
 static ull number_at(struct bytes quota, const char *key)
 {
-    int64_t number = 0;
-    (void)value_integer(value_map_part(quota, bytes_string(key)), &number);
-    return (ull)number;
+    return (ull)value_member_integer(quota, key);
 }
 
 static void count_write(uint64_t count, char text_out[SIZE_TEXT_BYTES])

@@ -52,7 +52,7 @@ static enum pawl_error log_read(struct audit_log *log)
         session_answer_take(session, NULL);
         TRY(pawl_audit(session->pawl, &list, &session->answer, &session->diag));
 
-        names_convert(API_AuditRecord, member_of(session_value(session), "acts"), &converted);
+        names_convert(API_AuditRecord, value_member(session_value(session), "acts"), &converted);
         const struct bytes page = arena_copy(&log->arena, buffer_bytes(&converted));
         memory_require(!converted.is_failed && page.data != NULL);
         buffer_done(&converted);

@@ -96,9 +96,9 @@ enum pawl_error line_parse(struct bytes text, struct buffer *value, struct bytes
     buffer_reset(value);
     TRY(json_read_large(text, &limits, false, value, diag));
 
-    *workflow_out = member_of(buffer_bytes(value), "workflow");
+    *workflow_out = value_member(buffer_bytes(value), "workflow");
     if (workflow_out->size == 0 ||
-        value_kind_of(member_of(buffer_bytes(value), "events")) != VALUE_ARRAY)
+        value_kind_of(value_member(buffer_bytes(value), "events")) != VALUE_ARRAY)
         return diag_fail(diag, PAWL_E_CORRUPT, "a line is not an archived run");
     return PAWL_OK;
 }

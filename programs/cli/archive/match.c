@@ -50,16 +50,11 @@ enum pawl_error match_prepare(struct bytes space, struct bytes text, struct aren
     return PAWL_OK;
 }
 
-static struct bytes text_of(struct bytes workflow, const char *key)
-{
-    return value_map_string(workflow, bytes_string(key));
-}
-
 /* The names in an archive are those that its writer used. */
 static struct bytes either_text_of(struct bytes workflow, const char *standard, const char *legacy)
 {
-    const struct bytes text = text_of(workflow, standard);
-    return text.size > 0 ? text : text_of(workflow, legacy);
+    const struct bytes text = value_member_string(workflow, standard);
+    return text.size > 0 ? text : value_member_string(workflow, legacy);
 }
 
 static uint64_t us_of(struct bytes timestamp)
@@ -84,7 +79,7 @@ static uint8_t status_of(struct bytes name)
 
 struct id128 match_run_of(struct bytes workflow)
 {
-    return id_of(text_of(workflow, "run"));
+    return id_of(value_member_string(workflow, "run"));
 }
 
 struct id128 match_parent_of(struct bytes workflow)
@@ -94,27 +89,28 @@ struct id128 match_parent_of(struct bytes workflow)
 
 bool match_is_in_space(const struct archive_query *query, struct bytes workflow)
 {
-    return bytes_equal(text_of(workflow, "namespace"), query->space);
+    return bytes_equal(value_member_string(workflow, "namespace"), query->space);
 }
 
 bool match_wants(const struct archive_query *query, struct bytes workflow)
 {
     const struct run_row row = {.namespace_name = query->space,
-                                .workflow_id = text_of(workflow, "workflowId"),
-                                .definition = text_of(workflow, "definition"),
-                                .version = text_of(workflow, "version"),
-                                .status = status_of(text_of(workflow, "status")),
-                                .started_us = us_of(text_of(workflow, "startedAt")),
+                                .workflow_id = value_member_string(workflow, "workflowId"),
+                                .definition = value_member_string(workflow, "definition"),
+                                .version = value_member_string(workflow, "version"),
+                                .status = status_of(value_member_string(workflow, "status")),
+                                .started_us = us_of(value_member_string(workflow, "startedAt")),
                                 .ended_us =
                                     us_of(either_text_of(workflow, "finishedAt", "endedAt"))};
-    const struct filtered run = {
-        .id = match_run_of(workflow), .row = &row, .attributes = member_of(workflow, "attributes")};
+    const struct filtered run = {.id = match_run_of(workflow),
+                                 .row = &row,
+                                 .attributes = value_member(workflow, "attributes")};
     return match_is_in_space(query, workflow) && filter_wants(query->filter, &run);
 }
 
 uint32_t match_comparable(const struct archive_query *query, struct bytes workflow)
 {
-    const struct bytes attributes = member_of(workflow, "attributes");
+    const struct bytes attributes = value_member(workflow, "attributes");
     uint32_t found = 0;
     for (size_t i = 0; i < query->comparison_count; i++)
         if (value_map_part(attributes, query->comparisons[i]->name).size > 0)

@@ -32,14 +32,14 @@ struct scan {
 
 static int64_t start_us_of(const struct buffer *line)
 {
-    return index_start_us(member_of(buffer_bytes(line), "workflow"));
+    return index_start_us(value_member(buffer_bytes(line), "workflow"));
 }
 
 static int64_t last_event_us_of(const struct buffer *line)
 {
     struct bytes event, time = BYTES_LITERAL("");
     int64_t us = 0;
-    EACH_ELEMENT (event, member_of(buffer_bytes(line), "events"))
+    EACH_ELEMENT (event, value_member(buffer_bytes(line), "events"))
         time = value_map_string(event, BYTES_LITERAL("time"));
     return time.size > 0 && timestamp_parse(time, &us) == NULL ? us : 0;
 }

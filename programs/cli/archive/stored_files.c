@@ -29,7 +29,7 @@ enum pawl_error stored_files_find(const struct arguments *arguments, bool *has_s
     const bool is_found = settings != NULL;
     if (is_found) {
         *has_store_out = json_read(bytes_string(settings), NULL, &value, NULL) != PAWL_OK ||
-                         member_of(buffer_bytes(&value), "off").size == 0;
+                         value_member(buffer_bytes(&value), "off").size == 0;
         memory_require(setenv("PAWL_FILES", settings, 1) == 0);
     }
 

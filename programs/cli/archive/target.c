@@ -36,7 +36,7 @@ static enum pawl_error folders_search(struct lookup *lookup, struct archive_sear
 
 static struct bytes run_of(const struct archive_search *search)
 {
-    return value_map_string(member_of(buffer_bytes(&search->line), "workflow"),
+    return value_map_string(value_member(buffer_bytes(&search->line), "workflow"),
                             BYTES_LITERAL("run"));
 }
 
@@ -118,13 +118,13 @@ enum exit_code with_archived_run(const struct arguments *arguments,
 
     const enum pawl_error error = line_find(&lookup, &line);
     if (error == PAWL_OK) {
-        const struct bytes workflow = member_of(line, "workflow");
-        const bool is_standard = member_of(workflow, "finishedAt").size > 0;
+        const struct bytes workflow = value_member(line, "workflow");
+        const bool is_standard = value_member(workflow, "finishedAt").size > 0;
         const struct archived_run run = {
             names_adapt(arguments, is_standard, API_Workflow, workflow, &scratch[0]),
-            names_adapt(arguments, is_standard, API_HistoryEvent, member_of(line, "events"),
+            names_adapt(arguments, is_standard, API_HistoryEvent, value_member(line, "events"),
                         &scratch[1]),
-            value_map_is_true(line, BYTES_LITERAL("truncated")), member_of(line, "values")};
+            value_map_is_true(line, BYTES_LITERAL("truncated")), value_member(line, "values")};
         code = print(arguments, &run);
     }
 

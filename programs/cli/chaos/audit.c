@@ -36,7 +36,7 @@ static enum pawl_error runs_audit(struct auditor *auditor, const char *query, ru
 
 static void run_count(struct chaos_audit *audit, struct bytes run, struct ledger_run *recorded)
 {
-    const struct bytes ended = member_of(run, "endedAt");
+    const struct bytes ended = value_member(run, "endedAt");
     audit->run_count++;
     audit->open_count += ended.size == 0 || value_kind_of(ended) == VALUE_NULL;
     if (recorded != NULL)
@@ -48,7 +48,7 @@ static void members_copy(struct bytes run, struct buffer *out)
     for (const char *const *key =
              NAMES("namespace", "workflowId", "run", "definition", "errorMessage", "unknownKeys");
          *key != NULL; key++)
-        pack_optional_value(out, *key, member_of(run, *key));
+        pack_optional_value(out, *key, value_member(run, *key));
 }
 
 static void stuck_add(struct chaos_audit *audit, struct bytes run, struct ledger_run *recorded)
@@ -77,8 +77,8 @@ static void unsettled_add(struct chaos_audit *audit, struct bytes run, struct le
 static void open_unsettled_add(void *audit, struct bytes run, struct bytes why)
 {
     int64_t listed_count = 0, note_count = 0;
-    (void)value_integer(member_of(why, "unknownOutcomes"), &listed_count);
-    (void)value_integer(member_of(why, "noteCount"), &note_count);
+    (void)value_integer(value_member(why, "unknownOutcomes"), &listed_count);
+    (void)value_integer(value_member(why, "noteCount"), &note_count);
 
     /* A compensation in doubt matches the query without being listed. */
     if (note_count == 0 || listed_count > note_count)

@@ -170,7 +170,7 @@ static void proxies_remove(struct plan *plan, struct spec *spec)
             texts_append(&plan->config.arena, &kept, spec->environment.at[i]);
     spec->environment = kept;
 
-    const struct bytes proxy = member_of(member_of(spec->section, "http"), "proxy");
+    const struct bytes proxy = value_member(value_member(spec->section, "http"), "proxy");
     if (spec->role == ROLE_CONNECT && proxy.size > 0) {
         buffer_append(&spec->omitted, &proxy, sizeof proxy);
         spec_write_excerpt(plan, spec);

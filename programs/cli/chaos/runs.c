@@ -42,7 +42,7 @@ static enum pawl_error page_visit(struct pawl *pawl, const struct run_search *se
     struct bytes page, run;
     page.data = pawl_answer_msgpack(answer, &page.size);
 
-    EACH_ELEMENT (run, member_of(page, "instances")) {
+    EACH_ELEMENT (run, value_member(page, "instances")) {
         TRY(run_visit(pawl, search, run, diag));
         ++*count;
     }
@@ -83,18 +83,18 @@ static void explanation_pack(void *self, struct bytes run, struct bytes why)
     const struct counted map = counted_map(out);
     for (const char *const *key = NAMES("namespace", "workflowId", "run", "definition");
          *key != NULL; key++)
-        pack_optional_value(out, *key, member_of(run, *key));
+        pack_optional_value(out, *key, value_member(run, *key));
 
     struct bytes wait;
     uint32_t count = 0;
     pack_text(out, "waits");
     const struct counted waits = counted_array(out);
-    EACH_ELEMENT (wait, member_of(why, "waits")) {
+    EACH_ELEMENT (wait, value_member(why, "waits")) {
         if (++count > EXPLAINED_WAITS_MAX)
             break;
         const struct counted entry = counted_map(out);
-        pack_optional_value(out, "task", member_of(wait, "task"));
-        pack_optional_value(out, "message", member_of(wait, "says"));
+        pack_optional_value(out, "task", value_member(wait, "task"));
+        pack_optional_value(out, "message", value_member(wait, "says"));
         counted_close(entry);
     }
     counted_close(waits);
@@ -133,7 +133,7 @@ void open_runs_print(FILE *file, struct bytes array)
         member_print(file, run, "definition", "\n");
         label = "";
 
-        EACH_ELEMENT (wait, member_of(run, "waits")) {
+        EACH_ELEMENT (wait, value_member(run, "waits")) {
             fprintf(file, "%15s", "");
             member_print(file, wait, "task", ": ");
             member_print(file, wait, "message", "\n");

@@ -21,7 +21,7 @@ static void step_pack(struct buffer *out, struct bytes run, struct bytes type, c
 {
     const struct counted map = counted_map(out);
     for (const char *const *key = NAMES("namespace", "workflowId", "run"); *key != NULL; key++)
-        pack_optional_value(out, *key, member_of(run, *key));
+        pack_optional_value(out, *key, value_member(run, *key));
     pack_pair_string(out, "type", type);
     pack_optional_string(out, "error", bytes_string(error));
     counted_close(map);
@@ -33,7 +33,7 @@ static const struct ledger_step *step_of(const struct ledger_run *run, struct by
     int64_t number = 0;
     if (run == NULL)
         return NULL;
-    if (!value_integer(member_of(wait, "step"), &number)) /* a `try` retries as a whole */
+    if (!value_integer(value_member(wait, "step"), &number)) /* a `try` retries as a whole */
         return run->last_failure;
 
     const struct ledger_step *step = run->steps;
@@ -83,7 +83,7 @@ static void open_run_judge(void *self, struct bytes run, struct bytes why)
 
     pthread_mutex_lock(&finder->injector->mutex);
     const struct ledger_run *recorded = ledger_find_run(&finder->injector->ledger, run_id_of(run));
-    EACH_ELEMENT (wait, member_of(why, "waits"))
+    EACH_ELEMENT (wait, value_member(why, "waits"))
         wait_judge(finder->found, run, recorded, wait);
     pthread_mutex_unlock(&finder->injector->mutex);
 }

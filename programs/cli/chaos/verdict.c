@@ -173,15 +173,15 @@ static void string_print(const char *prefix, struct bytes value)
 
 static void run_print(struct bytes run)
 {
-    const struct bytes id = member_of(run, "workflowId");
-    string_print(id.size > 0 ? "workflow " : "run ", id.size > 0 ? id : member_of(run, "run"));
-    string_print(" of definition ", member_of(run, "definition"));
+    const struct bytes id = value_member(run, "workflowId");
+    string_print(id.size > 0 ? "workflow " : "run ", id.size > 0 ? id : value_member(run, "run"));
+    string_print(" of definition ", value_member(run, "definition"));
 }
 
 static void stuck_print(struct bytes run)
 {
     run_print(run);
-    string_print(": ", member_of(run, "errorMessage"));
+    string_print(": ", value_member(run, "errorMessage"));
     if (value_map_is_true(run, BYTES_LITERAL("workerKilled")) &&
         !value_map_is_true(run, BYTES_LITERAL("new")))
         fputs("\n             a fault has killed that worker, so this is no mistake of yours",
@@ -191,25 +191,25 @@ static void stuck_print(struct bytes run)
 static void unsettled_print(struct bytes run)
 {
     run_print(run);
-    const bool is_unknown = node_elements_of(member_of(run, "unknownKeys")).left > 0;
+    const bool is_unknown = node_elements_of(value_member(run, "unknownKeys")).left > 0;
     fputs(is_unknown ? " has an unknown outcome" : " has pending compensations", stdout);
 }
 
 static void difference_print(struct bytes step)
 {
-    string_print("", member_of(step, "type"));
-    string_print(" returned ", member_of(step, "first"));
-    string_print(", then ", member_of(step, "second"));
-    string_print(", then failed: ", member_of(step, "error"));
-    string_print("\n             in workflow ", member_of(step, "workflowId"));
-    string_print(", step ", member_of(step, "key"));
+    string_print("", value_member(step, "type"));
+    string_print(" returned ", value_member(step, "first"));
+    string_print(", then ", value_member(step, "second"));
+    string_print(", then failed: ", value_member(step, "error"));
+    string_print("\n             in workflow ", value_member(step, "workflowId"));
+    string_print(", step ", value_member(step, "key"));
 }
 
 static void step_print(struct bytes step)
 {
-    string_print("", member_of(step, "type"));
-    string_print(" in workflow ", member_of(step, "workflowId"));
-    string_print(": ", member_of(step, "error"));
+    string_print("", value_member(step, "type"));
+    string_print(" in workflow ", value_member(step, "workflowId"));
+    string_print(": ", value_member(step, "error"));
 }
 
 static void worker_print(struct bytes name)
@@ -251,7 +251,7 @@ static void lists_print(struct bytes verdict)
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
         struct bytes element;
         uint32_t count = 0;
-        EACH_ELEMENT (element, member_of(verdict, lists[i].key)) {
+        EACH_ELEMENT (element, value_member(verdict, lists[i].key)) {
             if (value_map_is_true(element, BYTES_LITERAL("new")) != lists[i].is_new ||
                 ++count > LINES_MAX)
                 continue;
@@ -299,11 +299,11 @@ static void summary_print(const struct chaos_verdict *verdict, const struct fail
     printf("Runs:        %" PRIu64 " finished, %" PRIu64 " open; %" PRIu64
            " lost, %u stuck, %u unsettled\n",
            audit->run_count - audit->open_count, audit->open_count, audit->lost_count,
-           node_elements_of(member_of(value, "stuck")).left,
-           node_elements_of(member_of(value, "unsettled")).left);
+           node_elements_of(value_member(value, "stuck")).left,
+           node_elements_of(value_member(value, "unsettled")).left);
     lists_print(value);
     if (failures->count > 0)
-        open_runs_print(stdout, member_of(value, "waiting"));
+        open_runs_print(stdout, value_member(value, "waiting"));
     if (audit->unfinished.unawaited_count > 0 && verdict->command_code == 0)
         puts("Hint:        run `pawl chaos wait` in the test, before it checks the books");
 

@@ -13,9 +13,7 @@ enum { TIMEOUT_MS_DEFAULT = 30000, OFFSET_BYTES = 6 };
 
 static long long number_at(struct bytes map, const char *key)
 {
-    int64_t number = 0;
-    (void)value_integer(value_map_part(map, bytes_string(key)), &number);
-    return number;
+    return (long long)value_member_integer(map, key);
 }
 
 static int duration_write(char *out, size_t size, long long ms)

@@ -47,7 +47,7 @@ static enum pawl_error live_read(struct census *census, struct pawl *pawl, struc
         if (error == PAWL_OK)
             page.data = pawl_answer_msgpack(answer, &page.size);
 
-        EACH_ELEMENT (run, member_of(page, "instances")) {
+        EACH_ELEMENT (run, value_member(page, "instances")) {
             const bool is_match = match_wants(&census->query, run);
             census->live_match_count += is_match;
             if (is_match || !id128_is_none(match_parent_of(run)))

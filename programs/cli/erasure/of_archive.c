@@ -111,11 +111,11 @@ static void report_print(const struct deletion *deletion, struct bytes report)
         printf("the erasure includes %zu fragment(s) of runs that were deleted during archiving\n",
                deletion->census.fragment_count);
 
-    files_print(member_of(report, "files"),
+    files_print(value_member(report, "files"),
                 "the erasure includes the archive's copies of these files; the file store keeps "
                 "them until a sweep or pawl file rm:",
                 "file");
-    files_print(member_of(report, "sharedFiles"),
+    files_print(value_member(report, "sharedFiles"),
                 "these files stay, because other archived workflows need them:", "shared");
 }
 

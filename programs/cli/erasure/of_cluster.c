@@ -23,13 +23,8 @@ struct check {
 static int64_t number_of(struct bytes map, const char *key)
 {
     int64_t number = 0;
-    (void)value_integer(member_of(map, key), &number);
+    (void)value_integer(value_member(map, key), &number);
     return number;
-}
-
-static struct bytes text_of(struct bytes map, const char *key)
-{
-    return value_map_string(map, bytes_string(key));
 }
 
 static struct bytes first_of(struct bytes list)
@@ -80,7 +75,7 @@ static bool is_archiving(const struct remains *remains)
     if (remains->pawl != NULL && pawl_retention(remains->pawl, &answer, NULL) == PAWL_OK)
         rules.data = pawl_answer_msgpack(answer, &rules.size);
 
-    const bool is_suspended = node_elements_of(member_of(rules, "suspended")).left > 0;
+    const bool is_suspended = node_elements_of(value_member(rules, "suspended")).left > 0;
     pawl_answer_free(answer);
     return is_suspended;
 }
@@ -191,13 +186,14 @@ void erasure_warn(const struct session *session, const char *query)
 /* A child of another namespace has no status. */
 static const char *child_command(struct check *check, struct bytes child)
 {
-    const struct bytes status = text_of(child, "status");
+    const struct bytes status = value_member_string(child, "status");
     const bool is_open = bytes_equal(status, BYTES_LITERAL("running")) ||
                          bytes_equal(status, BYTES_LITERAL("waiting")) ||
                          bytes_equal(status, BYTES_LITERAL("paused"));
     return texts_format(&check->remains.arena, "pawl wf %s %.*s%s -n %.*s",
-                        is_open ? "cancel" : "delete", TEXT_OF(text_of(child, "run")),
-                        is_open ? "" : " --children", TEXT_OF(text_of(child, "namespace")));
+                        is_open ? "cancel" : "delete", TEXT_OF(value_member_string(child, "run")),
+                        is_open ? "" : " --children",
+                        TEXT_OF(value_member_string(child, "namespace")));
 }
 
 static const char *run_query(struct check *check, struct bytes run)
@@ -224,7 +220,7 @@ static const char *workflow_query(struct check *check, const char *workflow_id)
 enum exit_code erasure_check_before_run(const struct session *session, struct bytes preview)
 {
     const int64_t count = number_of(preview, "remainingChildCount");
-    const struct bytes run = text_of(preview, "run");
+    const struct bytes run = value_member_string(preview, "run");
     struct check check;
     struct remains *remains = &check.remains;
     if (!check_open(&check, session))
@@ -235,7 +231,7 @@ enum exit_code erasure_check_before_run(const struct session *session, struct by
                     "%" PRId64 " child workflow(s) would remain", count);
     else if (count > 0)
         remains_add(remains,
-                    child_command(&check, first_of(member_of(preview, "remainingChildren"))),
+                    child_command(&check, first_of(value_member(preview, "remainingChildren"))),
                     "%" PRId64 " child workflow(s) would remain, because they are open or in "
                     "another namespace",
                     count);
@@ -277,13 +273,13 @@ enum exit_code erasure_check_before_batch(const struct session *session)
 
 static bool is_for(struct bytes rejection, struct reason reason)
 {
-    return bytes_equal(text_of(rejection, "stableReason"), reason.name);
+    return bytes_equal(value_member_string(rejection, "stableReason"), reason.name);
 }
 
 static void rejection_explain(struct check *check, struct bytes rejection, const char *query)
 {
     struct remains *remains = &check->remains;
-    const struct bytes run = text_of(rejection, "run");
+    const struct bytes run = value_member_string(rejection, "run");
     const int64_t count = number_of(rejection, "count");
 
     if (is_for(rejection, REASON(RUN_OPEN)) && query != NULL) {
@@ -316,7 +312,7 @@ enum exit_code erasure_check_after_batch(const struct session *session, struct b
     struct check check;
     const bool checks = check_open(&check, session);
 
-    EACH_ELEMENT (rejection, member_of(batch, "refusals"))
+    EACH_ELEMENT (rejection, value_member(batch, "refusals"))
         if (checks)
             rejection_explain(&check, rejection, query);
         else if (is_for(rejection, REASON(RUN_UNSETTLED)) ||
@@ -325,9 +321,10 @@ enum exit_code erasure_check_after_batch(const struct session *session, struct b
 
     /* Only below cluster version 17 does a batch leave children behind. */
     if (checks && number_of(batch, "remainingChildCount") > 0)
-        remains_add(
-            &check.remains, child_command(&check, first_of(member_of(batch, "remainingChildren"))),
-            "%" PRId64 " child workflow(s) remain", number_of(batch, "remainingChildCount"));
+        remains_add(&check.remains,
+                    child_command(&check, first_of(value_member(batch, "remainingChildren"))),
+                    "%" PRId64 " child workflow(s) remain",
+                    number_of(batch, "remainingChildCount"));
 
     if (checks)
         archived_find(&check, query, value_map_is_true(batch, BYTES_LITERAL("archiveNotSearched")));

@@ -52,7 +52,7 @@ static bool list_read(struct walk *walk, const char *backup, struct bytes summar
     struct buffer *list = &walk->list;
     struct pawl_diag ignored = {0};
     int64_t index = 0;
-    (void)value_integer(member_of(summary, "entry"), &index);
+    (void)value_integer(value_member(summary, "entry"), &index);
 
     const char *path = layout_list(&walk->arena, backup, index);
     const char *end = texts_format(&walk->arena, LIST_END, index);
@@ -197,7 +197,7 @@ static enum pawl_error target_find(const struct arguments *arguments, struct wal
         TRY(document_read(config, &walk->arena, &document, walk->diag));
 
     const char *base = dirname(texts_format(&walk->arena, "%s", config != NULL ? config : ""));
-    file_setup_make(setup, &walk->arena, member_of(document.root, "files"), base, false, 1);
+    file_setup_make(setup, &walk->arena, value_member(document.root, "files"), base, false, 1);
     walk->to = setup->directory;
 
     const struct local_store given = local_store_of(getenv("PAWL_FILES"), &walk->arena);
@@ -205,7 +205,7 @@ static enum pawl_error target_find(const struct arguments *arguments, struct wal
         walk->to = given.directory;
 
     const struct bytes archive =
-        value_map_string(member_of(document.root, "archive"), BYTES_LITERAL("to"));
+        value_map_string(value_member(document.root, "archive"), BYTES_LITERAL("to"));
     if (walk->is_for_staging && archive.size > 0) {
         const char *to =
             texts_format(&walk->arena, "%.*s", (int)archive.size, (const char *)archive.data);

@@ -112,7 +112,7 @@ void mirror_salvage(const char *backup)
     uint64_t missing_count = 0;
     walk.to = layout_folder(&walk.arena, backup);
     const enum pawl_error error = pawld_read("--mentions", backup, &answer, &why);
-    const struct bytes files = member_of(buffer_bytes(&answer), "files");
+    const struct bytes files = value_member(buffer_bytes(&answer), "files");
 
     EACH_ELEMENT (element, files) {
         char key[PATH_MAX] = "", path[PATH_MAX];

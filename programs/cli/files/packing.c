@@ -76,7 +76,7 @@ static bool cluster_has_files(struct pawl *pawl)
         if (pawl_credential_list(pawl, &list, &answer, &ignored) == PAWL_OK) {
             page.data = pawl_answer_msgpack(answer, &page.size);
             next = pawl_answer_text(answer, "next");
-            EACH_ELEMENT (credential, member_of(page, "credentials"))
+            EACH_ELEMENT (credential, value_member(page, "credentials"))
                 has_files |= bytes_have_prefix(value_map_string(credential, BYTES_LITERAL("name")),
                                                BYTES_LITERAL(FILES_CREDENTIAL_PREFIX));
         }
@@ -94,7 +94,8 @@ static bool cluster_has_bucket(struct pawl *pawl)
     if (serve_record_ask(pawl, 0, bytes_of(NULL, 0), &answer, NULL) == PAWL_OK)
         record.data = pawl_answer_msgpack(answer, &record.size);
 
-    const bool has_bucket = value_map_is_true(member_of(record, "value"), BYTES_LITERAL("bucket"));
+    const bool has_bucket =
+        value_map_is_true(value_member(record, "value"), BYTES_LITERAL("bucket"));
     pawl_answer_free(answer);
     return has_bucket;
 }
@@ -104,7 +105,7 @@ static enum pawl_error remote_check(struct packing *packing, struct bytes mentio
                                     struct pawl_diag *diag)
 {
     struct pawl *pawl = packing->session->pawl;
-    if (node_elements_of(member_of(mentions, "files")).left == 0 && !cluster_has_files(pawl))
+    if (node_elements_of(value_member(mentions, "files")).left == 0 && !cluster_has_files(pawl))
         return PAWL_OK;
 
     packing->is_omitting = cluster_has_bucket(pawl);

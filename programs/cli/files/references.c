@@ -71,8 +71,8 @@ bool references_read_draft(const struct file_draft *snapshot, struct buffer *men
 
 static void unlisted_init(struct unlisted *unlisted, struct bytes mentions, struct bytes list)
 {
-    *unlisted = (struct unlisted){.keys = node_elements_of(member_of(mentions, "files")),
-                                  .details = node_elements_of(member_of(mentions, "details"))};
+    *unlisted = (struct unlisted){.keys = node_elements_of(value_member(mentions, "files")),
+                                  .details = node_elements_of(value_member(mentions, "details"))};
     for (size_t at = 0, key_at = 0; at < list.size; at++) {
         if (list.data[at] == ' ')
             key_at = at + 1;

@@ -76,7 +76,7 @@ static const char *settings_write(const struct file_setup *setup, struct arena *
     const struct counted map = counted_map(&pairs);
     pack_pair_string(&pairs, "directory", bytes_string(setup->directory));
     for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++) {
-        const uint64_t size = size_of(arena, member_of(section, sizes[i][0]));
+        const uint64_t size = size_of(arena, value_member(section, sizes[i][0]));
         if (size > 0)
             pack_pair_unsigned(&pairs, sizes[i][1], size);
     }
@@ -87,7 +87,7 @@ static const char *settings_write(const struct file_setup *setup, struct arena *
     }
     if (setup->place == FILES_BUCKET) {
         pack_text(&pairs, "s3");
-        bucket_pack(arena, member_of(section, "s3"), base, &pairs);
+        bucket_pack(arena, value_member(section, "s3"), base, &pairs);
     }
     return json_take(arena, map);
 }
@@ -104,7 +104,7 @@ void file_setup_make(struct file_setup *setup, struct arena *arena, struct bytes
                      const char *base, bool is_dev, size_t node_count)
 {
     const struct bytes given = value_map_string(section, BYTES_LITERAL("directory"));
-    if (!is_dev && member_of(section, "s3").size > 0) {
+    if (!is_dev && value_member(section, "s3").size > 0) {
         setup->place = FILES_BUCKET;
         setup->directory = texts_format(arena, "%s/parts/uploads", setup->data);
     } else if (!is_dev && given.size > 0) {

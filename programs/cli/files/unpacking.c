@@ -29,7 +29,7 @@ enum pawl_error unpacking_open(struct annex_reader *reader, const char *backup,
 
     /* A pipe with a name continues by itself. If its writer has gone, opening must not block. */
     int64_t offset = 0;
-    (void)value_integer(member_of(summary, "bytes"), &offset);
+    (void)value_integer(value_member(summary, "bytes"), &offset);
     reader->fd = open(backup, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
     if (reader->fd < 0 || fcntl(reader->fd, F_SETFL, 0) != 0 ||
         (lseek(reader->fd, offset + ANNEX_MAGIC_BYTES, SEEK_SET) < 0 && errno != ESPIPE))

@@ -235,8 +235,8 @@ static void definitions_report(const struct machine *machine)
 
     struct node_pair pair;
     EACH_PAIR (pair, config_get(config, "namespaces")) {
-        if (member_of(pair.value, "definitions").size > 0 ||
-            member_of(pair.value, "pedantic").size > 0)
+        if (value_member(pair.value, "definitions").size > 0 ||
+            value_member(pair.value, "pedantic").size > 0)
             log_print("warn",
                       "pawl serve does not deploy the 'definitions' of namespace %.*s; deploy new "
                       "or changed ones with pawl def deploy --strict",

@@ -32,12 +32,6 @@ static bool has_member(struct bytes map, const char *key, const char *text)
     return bytes_equal(value_map_string(map, bytes_string(key)), bytes_string(text));
 }
 
-static int64_t count_of(struct bytes answer, const char *key)
-{
-    int64_t count;
-    return value_integer(value_map_part(answer, bytes_string(key)), &count) ? count : 0;
-}
-
 static struct node_elements steps_of(struct bytes answer)
 {
     return node_elements_of(value_map_part(answer, BYTES_LITERAL("unknownSteps")));
@@ -69,8 +63,9 @@ static bool is_shown(struct bytes step, struct bytes shown_keys)
 struct work_counts listed_work_count(struct bytes answer, struct bytes shown_keys)
 {
     struct work_counts counts = {{0}};
-    counts.of[WORK_NOTE] = count_of(answer, "noteCount");
-    counts.of[WORK_IN_DOUBT] = count_of(answer, "unknownOutcomes") - counts.of[WORK_NOTE];
+    counts.of[WORK_NOTE] = value_member_integer(answer, "noteCount");
+    counts.of[WORK_IN_DOUBT] =
+        value_member_integer(answer, "unknownOutcomes") - counts.of[WORK_NOTE];
 
     struct node_elements steps = steps_of(answer);
     for (struct bytes step; node_element_next(&steps, &step);) {

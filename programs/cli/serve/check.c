@@ -33,7 +33,7 @@ static const char *message_find(struct arena *arena, struct bytes output)
     const uint8_t *start = before != NULL ? before + 1 : output.data;
     struct bytes line = bytes_of(start, (size_t)(end - start));
     if (json_read(line, NULL, &record, NULL) == PAWL_OK)
-        (void)value_string(member_of(buffer_bytes(&record), "msg"), &line);
+        (void)value_string(value_member(buffer_bytes(&record), "msg"), &line);
     const char *message = texts_format(arena, "%.*s", (int)line.size, (const char *)line.data);
     buffer_done(&record);
     return message;
@@ -199,8 +199,8 @@ static struct bytes position_take(struct config *config, struct rejection *rejec
     int64_t line, column;
     if (!bytes_equal(value_map_string(report, BYTES_LITERAL("file")),
                      bytes_string(document->path)) ||
-        !value_integer(member_of(report, "line"), &line) ||
-        !value_integer(member_of(report, "column"), &column))
+        !value_integer(value_member(report, "line"), &line) ||
+        !value_integer(value_member(report, "column"), &column))
         return node;
 
     for (size_t i = 0; i < document->places.count; i++) {
@@ -210,7 +210,7 @@ static struct bytes position_take(struct config *config, struct rejection *rejec
     }
 
     char *problem =
-        texts_format(&config->arena, "%s", config_text(config, member_of(report, "problem")));
+        texts_format(&config->arena, "%s", config_text(config, value_member(report, "problem")));
     secrets_redact(problem);
     rejection->message = problem;
     return node;
@@ -221,16 +221,16 @@ static struct bytes setting_of_option(struct config *config, const struct spec *
                                       const char *option)
 {
     if (strcmp(option, "tls-cert") == 0)
-        return member_of(config_get(config, "tls"), "certificate");
+        return value_member(config_get(config, "tls"), "certificate");
     if (strcmp(option, "tls-key") == 0)
-        return member_of(config_get(config, "tls"), "key");
+        return value_member(config_get(config, "tls"), "key");
 
     char *key = texts_format(&config->arena, "%s", option), *end = key;
     for (const char *at = option; *at != '\0'; at++)
         if (*at != '-')
             *end++ = at > option && at[-1] == '-' ? (char)toupper((unsigned char)*at) : *at;
     *end = '\0';
-    return member_of(spec->origin, key);
+    return value_member(spec->origin, key);
 }
 
 /* Returns the reported setting or its element, or else the program's whole section. */
@@ -238,8 +238,8 @@ static struct bytes setting_find(struct config *config, const struct spec *spec,
                                  struct bytes report)
 {
     const struct bytes setting =
-        setting_of_option(config, spec, config_text(config, member_of(report, "option")));
-    const char *rejected = config_text(config, member_of(report, "element"));
+        setting_of_option(config, spec, config_text(config, value_member(report, "option")));
+    const char *rejected = config_text(config, value_member(report, "element"));
     struct bytes element;
     EACH_ELEMENT (element, setting)
         if (strcmp(config_text(config, element), rejected) == 0)
@@ -250,11 +250,11 @@ static struct bytes setting_find(struct config *config, const struct spec *spec,
 /* The later rules of a path depend on its first rule. */
 static void rule_omit(struct spec *spec, struct bytes list, struct bytes rule)
 {
-    const struct bytes path = member_of(rule, "path");
+    const struct bytes path = value_member(rule, "path");
     struct bytes other;
     EACH_ELEMENT (other, list)
         if (other.data == rule.data || (other.data > rule.data && path.size > 0 &&
-                                        bytes_equal(member_of(other, "path"), path)))
+                                        bytes_equal(value_member(other, "path"), path)))
             buffer_append(&spec->omitted, &other, sizeof other);
 }
 

@@ -23,7 +23,7 @@ struct bytes config_get(const struct config *config, const char *key)
 {
     const bool is_of_project = strcmp(key, "namespaces") == 0 || strcmp(key, "webhooks") == 0 ||
                                strcmp(key, "ports") == 0 || strcmp(key, "dev") == 0;
-    return is_of_project || !config->is_dev ? member_of(config->document.root, key)
+    return is_of_project || !config->is_dev ? value_member(config->document.root, key)
                                             : bytes_of(NULL, 0);
 }
 
@@ -165,11 +165,11 @@ static bool node_fits(struct bytes schema, struct bytes node)
                    "minProperties", "maxProperties", "uniqueItems");
          fits && *key != NULL; key++) {
         struct buffer one = {0};
-        if (member_of(schema, *key).size == 0)
+        if (value_member(schema, *key).size == 0)
             continue;
         pack_map(&one, 1);
         pack_text(&one, *key);
-        pack_value(&one, member_of(schema, *key));
+        pack_value(&one, value_member(schema, *key));
         memory_require(!one.is_failed);
         fits = schema_hold(buffer_bytes(&one), node,
                            &(struct schema_means){.arena = &arena, .fuel = &fuel},
@@ -177,7 +177,7 @@ static bool node_fits(struct bytes schema, struct bytes node)
         buffer_done(&one);
     }
     arena_done(&arena);
-    const struct bytes format = member_of(schema, "format");
+    const struct bytes format = value_member(schema, "format");
     if (is_word(format, "pawl-duration") ||
         (is_word(format, "pawl-period") && text.data != NULL && !is_word(node, "forever")))
         return fits && config_duration_ms(node) > 0;
@@ -203,35 +203,36 @@ static void key_reject(struct config *config, struct bytes properties, const str
 static void node_check(struct config *config, struct bytes definitions, struct bytes schema,
                        struct bytes node, const char *what)
 {
-    const char *reference = strrchr(config_text(config, member_of(schema, "$ref")), '/');
+    const char *reference = strrchr(config_text(config, value_member(schema, "$ref")), '/');
     struct node_pair pair;
     struct bytes element;
     if (reference != NULL)
-        schema = member_of(definitions, reference + 1);
+        schema = value_member(definitions, reference + 1);
     if (schema.size == 0 || config->mistake_count == MISTAKES_MAX)
         return;
     if (!node_fits(schema, node)) {
-        const char *title = config_text(config, member_of(schema, "title"));
-        const char *type = is_word(member_of(schema, "type"), "array") ? "a list" : "a map, or {}";
+        const char *title = config_text(config, value_member(schema, "title"));
+        const char *type =
+            is_word(value_member(schema, "type"), "array") ? "a list" : "a map, or {}";
         REJECT(config, node, "%s must be %s", what, title[0] != '\0' ? title : type);
         return;
     }
-    const struct bytes properties = member_of(schema, "properties");
+    const struct bytes properties = value_member(schema, "properties");
     EACH_ELEMENT (element, node)
-        node_check(config, definitions, member_of(schema, "items"), element,
+        node_check(config, definitions, value_member(schema, "items"), element,
                    texts_format(&config->arena, "each entry of %s", what));
     EACH_PAIR (pair, node) {
         const char *name = texts_format(&config->arena, "'%.*s'", TEXT_OF(pair.key));
-        struct bytes inner = member_of(schema, "additionalProperties");
-        node_check(config, definitions, member_of(schema, "propertyNames"), pair.key_node, name);
+        struct bytes inner = value_member(schema, "additionalProperties");
+        node_check(config, definitions, value_member(schema, "propertyNames"), pair.key_node, name);
         if (properties.size > 0 && !value_map_get(properties, pair.key, &inner))
             key_reject(config, properties, &pair, what);
         else
             node_check(config, definitions, inner, pair.value, name);
     }
     const char *missing = "";
-    EACH_ELEMENT (element, member_of(schema, "required"))
-        if (member_of(node, config_text(config, element)).size == 0)
+    EACH_ELEMENT (element, value_member(schema, "required"))
+        if (value_member(node, config_text(config, element)).size == 0)
             missing =
                 texts_format(&config->arena, "%s and '%s'", missing, config_text(config, element));
     if (value_kind_of(node) == VALUE_MAP && missing[0] != '\0')
@@ -246,9 +247,10 @@ static void ports_read(struct config *config, struct bytes schema)
     const struct bytes ports = config_get(config, "ports");
     for (size_t i = 0; i < PORT_COUNT; i++) {
         int64_t port = 0;
-        if (!value_integer(member_of(ports, names[i]), &port))
+        if (!value_integer(value_member(ports, names[i]), &port))
             (void)value_integer(
-                member_of(member_of(member_of(schema, "properties"), names[i]), "default"), &port);
+                value_member(value_member(value_member(schema, "properties"), names[i]), "default"),
+                &port);
         config->ports[i] = (unsigned)port;
         for (size_t k = 0; k < i; k++)
             if (config->ports[k] == port && port != 0) /* 0: it has no default, and stays closed */
@@ -284,9 +286,9 @@ static void nodes_read(struct config *config)
     nodes_count(config, nodes);
     EACH_ELEMENT (entry, nodes) {
         const bool is_map = value_kind_of(entry) == VALUE_MAP;
-        const char *host = config_text(config, is_map ? member_of(entry, "host") : entry);
+        const char *host = config_text(config, is_map ? value_member(entry, "host") : entry);
         const struct config_node node = {
-            config_text(config, is_map ? member_of(entry, "name") : entry), host,
+            config_text(config, is_map ? value_member(entry, "name") : entry), host,
             config_address(config, host, PORT_CLIENT), is_standby(entry)};
         if (node.is_standby && config->node_count == 0)
             REJECT(config, entry, "the first node cannot be a standby; list it last");
@@ -319,13 +321,13 @@ static void period_check(struct config *config, struct bytes node)
 
 static void rules_check(struct config *config, struct bytes settings)
 {
-    const struct bytes retention = member_of(settings, "retention");
+    const struct bytes retention = value_member(settings, "retention");
     const struct bytes keep =
-        value_kind_of(retention) == VALUE_MAP ? member_of(retention, "keep") : retention;
-    const struct bytes failed = member_of(retention, "failed"),
-                       quota = member_of(settings, "quota");
+        value_kind_of(retention) == VALUE_MAP ? value_member(retention, "keep") : retention;
+    const struct bytes failed = value_member(retention, "failed"),
+                       quota = value_member(settings, "quota");
     const uint64_t keep_ms = config_duration_ms(keep), failed_ms = config_duration_ms(failed);
-    const struct bytes age = member_of(settings, "archiveAfter");
+    const struct bytes age = value_member(settings, "archiveAfter");
     struct node_pair pair;
     period_check(config, keep);
     period_check(config, failed);
@@ -340,12 +342,12 @@ static void rules_check(struct config *config, struct bytes settings)
         REJECT(config, keep, "the retention must be at least 10s");
     if (failed_ms > 0 && (failed_ms < keep_ms || is_word(keep, "forever")))
         REJECT(config, failed, "'failed' cannot be shorter than 'keep'");
-    if (age.size > 0 && member_of(config->document.root, "archive").size == 0)
+    if (age.size > 0 && value_member(config->document.root, "archive").size == 0)
         REJECT(config, node_key(settings, "archiveAfter"),
                "'archiveAfter' needs a directory; add 'archive: { to: DIR }' at the top level");
-    if (member_of(quota, "burst").size > 0 && member_of(quota, "starts").size == 0)
-        REJECT(config, member_of(quota, "burst"), "'burst' requires 'starts'");
-    EACH_PAIR (pair, member_of(settings, "limits")) {
+    if (value_member(quota, "burst").size > 0 && value_member(quota, "starts").size == 0)
+        REJECT(config, value_member(quota, "burst"), "'burst' requires 'starts'");
+    EACH_PAIR (pair, value_member(settings, "limits")) {
         struct pawl_diag diag = {0};
         struct limit limit;
         const enum pawl_error error =
@@ -375,11 +377,11 @@ enum pawl_error config_load(struct config *config, const char *path, bool is_dev
                          path);
     TRY(json_read(bytes_string(serve_schema), NULL, &value, diag));
     const struct bytes schema = buffer_bytes(&value);
-    node_check(config, member_of(schema, "$defs"), schema, config->document.root, "the file");
-    ports_read(config, member_of(member_of(schema, "properties"), "ports"));
+    node_check(config, value_member(schema, "$defs"), schema, config->document.root, "the file");
+    ports_read(config, value_member(value_member(schema, "properties"), "ports"));
     buffer_done(&value);
     nodes_read(config);
-    const struct bytes retention = member_of(config_get(config, "stats"), "retention");
+    const struct bytes retention = value_member(config_get(config, "stats"), "retention");
     if (retention.size > 0 && config_duration_ms(retention) < STATS_RETENTION_MS_MIN)
         REJECT(config, retention, "the retention of statistics must be at least 1d");
     EACH_PAIR (pair, config_get(config, "namespaces"))

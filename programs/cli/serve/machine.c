@@ -514,7 +514,7 @@ static bool backup_is_wanted(const struct machine *machine, struct part *part)
 static bool archive_keep(const struct machine *machine, struct part *part)
 {
     const uint64_t given_ms =
-        config_duration_ms(member_of(config_get(&machine->plan->config, "archive"), "every"));
+        config_duration_ms(value_member(config_get(&machine->plan->config, "archive"), "every"));
     const uint64_t every_ms = given_ms != 0 ? given_ms : ARCHIVE_EVERY_MS;
     const bool has_new_settings = part->running.settings != part->wanted.settings;
     const bool is_responsible = machine->standing.is_leader && !machine->status.is_file_outdated;
@@ -724,13 +724,13 @@ static void parts_inspect(struct machine *machine)
         }
         part->wanted = part_fingerprint(machine, part);
         part->is_changing |= !runs_as_job(part) && !is_current(part);
-        if (part->spec->role != ROLE_BACKUP || !value_integer(member_of(backup, "keep"), &keep))
+        if (part->spec->role != ROLE_BACKUP || !value_integer(value_member(backup, "keep"), &keep))
             continue;
         snprintf(settings.directory, sizeof settings.directory, "%s", plan->backup.scanned);
         settings.is_bucket = plan->backup.is_bucket;
         snprintf(settings.mount_note, sizeof settings.mount_note, "%s/" MOUNT_NOTE, plan->data);
         memcpy(settings.cluster, machine->cluster, sizeof settings.cluster);
-        settings.every_s = (config_duration_ms(member_of(backup, "every")) + 999) / 1000;
+        settings.every_s = (config_duration_ms(value_member(backup, "every")) + 999) / 1000;
         /* An outdated file may have a smaller `keep` than the one that is in force. */
         const bool is_in_force = machine->are_rules_stored && !machine->status.is_file_outdated;
         settings.keep = is_in_force ? (uint64_t)keep : UINT64_MAX;

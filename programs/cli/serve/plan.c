@@ -118,12 +118,12 @@ static void rules_permit(struct plan *plan, struct spec *spec, const char *space
 {
     struct bytes rule;
     EACH_ELEMENT (rule, rules) {
-        const struct bytes signal = member_of(rule, "signal");
-        if (member_of(rule, "start").size > 0 || member_of(signal, "start").size > 0)
+        const struct bytes signal = value_member(rule, "signal");
+        if (value_member(rule, "start").size > 0 || value_member(signal, "start").size > 0)
             permit(plan, spec, space, "start");
-        if (member_of(rule, "start").size == 0)
+        if (value_member(rule, "start").size == 0)
             permit(plan, spec, space, "signal");
-        if (member_of(rule, "await").size > 0)
+        if (value_member(rule, "await").size > 0)
             permit(plan, spec, space, "read");
     }
 }
@@ -190,7 +190,7 @@ static const char *renewable_grant(struct plan *plan, struct spec *spec, struct 
 static void paths_grant(struct plan *plan, struct spec *spec, struct bytes settings)
 {
     struct bytes path;
-    EACH_ELEMENT (path, member_of(settings, "read"))
+    EACH_ELEMENT (path, value_member(settings, "read"))
         (void)path_grant(
             plan, spec, path,
             spec->role != ROLE_SCRIPTS &&
@@ -200,7 +200,7 @@ static void paths_grant(struct plan *plan, struct spec *spec, struct bytes setti
 /* Passes a setting as the option of the same name: readTimeout is --read-timeout. */
 static void option_pass(struct plan *plan, struct spec *spec, struct bytes map, const char *key)
 {
-    const struct bytes node = member_of(map, key);
+    const struct bytes node = value_member(map, key);
     const char *name = "", *value = TEXT(node);
     struct pawl_diag diag = {0};
     for (const char *at = key; *at != '\0'; at++)
@@ -290,8 +290,8 @@ static void lists_select(struct plan *plan, struct spec *spec, struct bytes map,
 {
     members_select(plan, spec, map, keys);
     for (; *keys != NULL; keys++) {
-        node_append(&spec->lists, member_of(map, *keys));
-        references_grant(plan, spec, member_of(map, *keys), false, true);
+        node_append(&spec->lists, value_member(map, *keys));
+        references_grant(plan, spec, value_member(map, *keys), false, true);
     }
 }
 
@@ -329,10 +329,11 @@ static void public_port_add(struct plan *plan, struct spec *spec, enum port port
     option_pass(plan, spec, plan->config.document.root, "shutdownDelay");
     if (value_kind_of(tls) == VALUE_STRING)
         ADD(words, "--allow-plain-http");
-    if (member_of(tls, "certificate").size == 0 || member_of(tls, "key").size == 0)
+    if (value_member(tls, "certificate").size == 0 || value_member(tls, "key").size == 0)
         return;
-    ADD(words, "--tls-cert=%s", renewable_grant(plan, spec, member_of(tls, "certificate"), false));
-    ADD(words, "--tls-key=%s", renewable_grant(plan, spec, member_of(tls, "key"), true));
+    ADD(words, "--tls-cert=%s",
+        renewable_grant(plan, spec, value_member(tls, "certificate"), false));
+    ADD(words, "--tls-key=%s", renewable_grant(plan, spec, value_member(tls, "key"), true));
 }
 
 static void node_add(struct plan *plan)
@@ -391,15 +392,15 @@ static void sso_add(struct plan *plan, struct spec *gateway)
     struct bytes issuer, rule, permission;
     lists_select(plan, spec, SETTING("sso"), NAMES("issuers"));
     section_attach(plan, spec, "", SETTING("sso"));
-    EACH_ELEMENT (issuer, member_of(SETTING("sso"), "issuers")) {
-        const char *name = TEXT(member_of(issuer, "name"));
+    EACH_ELEMENT (issuer, value_member(SETTING("sso"), "issuers")) {
+        const char *name = TEXT(value_member(issuer, "name"));
         const int size = (int)strcspn(name, ":$,*/ ");
         if (name[0] != '\0' && (size == 0 || name[size] != ':'))
-            REJECT(&plan->config, member_of(issuer, "name"),
+            REJECT(&plan->config, value_member(issuer, "name"),
                    "'name' must start with a fixed prefix, as in 'sso:${ .sub }'");
         permit(plan, spec, NULL, FORMAT("issue:%.*s:*", size, name));
-        EACH_ELEMENT (rule, member_of(issuer, "rules"))
-            EACH_ELEMENT (permission, member_of(rule, "can"))
+        EACH_ELEMENT (rule, value_member(issuer, "rules"))
+            EACH_ELEMENT (permission, value_member(rule, "can"))
                 permit(plan, spec, NULL, TEXT(permission));
     }
     key_attach(plan, spec, "identity-key", "identity key");
@@ -428,7 +429,7 @@ static void traces_add(struct plan *plan)
     struct spec *spec = spec_add(plan, ROLE_TRACES, NULL, SETTING("traces"));
     ADD(words, "--data=%s", state_grant(plan, spec, "traces"));
     ADD(environment, "OTEL_EXPORTER_OTLP_ENDPOINT=%s",
-        TEXT(member_of(SETTING("traces"), "endpoint")));
+        TEXT(value_member(SETTING("traces"), "endpoint")));
     variables_pass(plan, spec, NAMES("OTEL_*"));
     for (char **pair = environ; *pair != NULL; pair++) {
         const bool is_key = matches(*pair, NAMES("OTEL_*_CLIENT_KEY=/*"));
@@ -489,7 +490,7 @@ static void bucket_grant(struct plan *plan, struct spec *spec, struct bytes to)
     struct pawl_diag diag = {0};
     if (bucket_url_check(TEXT(to), &diag) != PAWL_OK)
         REJECT(&plan->config, to, "'to': %s", diag.text);
-    if (member_of(SETTING("backup"), "recipients").size == 0)
+    if (value_member(SETTING("backup"), "recipients").size == 0)
         REJECT(&plan->config, to,
                "a backup holds the cluster's private key; add 'recipients' with a public key from "
                "age-keygen, or 'recipients: none'");
@@ -506,8 +507,8 @@ static void bucket_grant(struct plan *plan, struct spec *spec, struct bytes to)
 
 static void backup_add(struct plan *plan)
 {
-    const struct bytes to = member_of(SETTING("backup"), "to");
-    const struct bytes recipients = member_of(SETTING("backup"), "recipients");
+    const struct bytes to = value_member(SETTING("backup"), "to");
+    const struct bytes recipients = value_member(SETTING("backup"), "recipients");
     const bool is_encrypted = value_kind_of(recipients) == VALUE_ARRAY;
     struct spec *spec = job_add(plan, ROLE_BACKUP, NULL, to);
     plan->backup.is_bucket = bucket_is_url(TEXT(to));
@@ -529,7 +530,7 @@ static void backup_add(struct plan *plan)
 /* Archives the runs of a namespace, or the audit log if `space` is NULL. */
 static void archive_add(struct plan *plan, const char *space, struct bytes age)
 {
-    const struct bytes to = member_of(SETTING("archive"), "to");
+    const struct bytes to = value_member(SETTING("archive"), "to");
     struct spec *spec = job_add(plan, ROLE_ARCHIVE, space, to);
     const char *path = destination_grant(plan, spec, to);
     ADD(environment, ARCHIVE_NOTE_VARIABLE "=%s/mount", state_grant(plan, spec, "archive"));
@@ -549,7 +550,7 @@ static void archive_add(struct plan *plan, const char *space, struct bytes age)
 /* Both would be relative paths that do not exist, and fail only at the first pass. */
 static void archive_place_check(struct plan *plan)
 {
-    const struct bytes to = member_of(SETTING("archive"), "to");
+    const struct bytes to = value_member(SETTING("archive"), "to");
     if (strstr(TEXT(to), "://") != NULL)
         REJECT(&plan->config, to, "'to' must be a directory, not a URL; mount the storage");
     else if (strncmp(TEXT(to), "~/", 2) == 0)
@@ -562,8 +563,8 @@ static void archives_add(struct plan *plan)
     archive_place_check(plan);
     archive_add(plan, NULL, bytes_of(NULL, 0));
     EACH_PAIR (pair, SETTING("namespaces"))
-        if (member_of(pair.value, "archiveAfter").size > 0)
-            archive_add(plan, TEXT(pair.key_node), member_of(pair.value, "archiveAfter"));
+        if (value_member(pair.value, "archiveAfter").size > 0)
+            archive_add(plan, TEXT(pair.key_node), value_member(pair.value, "archiveAfter"));
 }
 
 /* One process serves all namespaces, because they share a port. */
@@ -572,25 +573,25 @@ static void hooks_add(struct plan *plan)
     struct spec *spec = NULL;
     struct node_pair pair;
     EACH_PAIR (pair, SETTING("namespaces"))
-        if (spec == NULL && member_of(pair.value, "webhooks").size > 0)
-            spec = spec_add(plan, ROLE_HOOKS, NULL, member_of(pair.value, "webhooks"));
+        if (spec == NULL && value_member(pair.value, "webhooks").size > 0)
+            spec = spec_add(plan, ROLE_HOOKS, NULL, value_member(pair.value, "webhooks"));
     if (spec == NULL)
         return;
     members_select(plan, spec, plan->config.document.root, NAMES("namespaces"));
     EACH_PAIR (pair, SETTING("namespaces")) {
-        const struct bytes webhooks = member_of(pair.value, "webhooks");
+        const struct bytes webhooks = value_member(pair.value, "webhooks");
         if (webhooks.size == 0)
             node_append(&spec->omitted, pair.value);
         members_select(plan, spec, pair.value, NAMES("webhooks"));
         lists_select(plan, spec, webhooks, NAMES("in", "callbacks"));
-        rules_permit(plan, spec, TEXT(pair.key_node), member_of(webhooks, "in"));
+        rules_permit(plan, spec, TEXT(pair.key_node), value_member(webhooks, "in"));
         if (value_map_is_true(webhooks, BYTES_LITERAL("callbacks")))
             permit(plan, spec, TEXT(pair.key_node), "callback");
     }
     section_attach(plan, spec, "", plan->config.document.root);
     public_port_add(plan, spec, PORT_WEBHOOKS);
     options_pass(plan, spec, SETTING("webhooks"));
-    if (plan->config.is_dev && member_of(SETTING("webhooks"), "payloads").size == 0)
+    if (plan->config.is_dev && value_member(SETTING("webhooks"), "payloads").size == 0)
         ADD(words, "--payloads");
 }
 
@@ -604,13 +605,13 @@ static void type_serve(struct plan *plan, struct spec *spec, const char *space, 
 
 static bool has_resources(struct bytes settings, const char *kind)
 {
-    return node_pairs_of(member_of(member_of(settings, "resources"), kind)).left > 0;
+    return node_pairs_of(value_member(value_member(settings, "resources"), kind)).left > 0;
 }
 
 static void callback_url_pass(struct plan *plan, struct spec *spec, struct bytes settings)
 {
-    const struct bytes callbacks = member_of(member_of(settings, "webhooks"), "callbacks");
-    const struct bytes url = member_of(SETTING("webhooks"), "url");
+    const struct bytes callbacks = value_member(value_member(settings, "webhooks"), "callbacks");
+    const struct bytes url = value_member(SETTING("webhooks"), "url");
     if (callbacks.size == 0 || is_off(callbacks))
         return;
     if (plan->config.is_dev)
@@ -625,9 +626,9 @@ static void callback_url_pass(struct plan *plan, struct spec *spec, struct bytes
 
 static void connect_add(struct plan *plan, const char *space, struct bytes settings)
 {
-    const struct bytes connect = member_of(settings, "connect"),
-                       types = member_of(connect, "types");
-    const struct bytes resources = member_of(settings, "resources");
+    const struct bytes connect = value_member(settings, "connect"),
+                       types = value_member(connect, "types");
+    const struct bytes resources = value_member(settings, "resources");
     const bool has_defaults = types.size == 0 && !is_off(connect);
     struct bytes type;
     const bool has_named = has_resources(settings, "api") || has_resources(settings, "mail") ||
@@ -666,38 +667,38 @@ static void connect_add(struct plan *plan, const char *space, struct bytes setti
 
 static void sql_add(struct plan *plan, const char *space, struct bytes settings)
 {
-    const struct bytes resources = member_of(settings, "resources");
+    const struct bytes resources = value_member(settings, "resources");
     struct spec *spec = spec_add(plan, ROLE_SQL, space, node_key(resources, "sql"));
     struct node_pair database;
     lists_select(plan, spec, resources, NAMES("sql"));
     section_attach(plan, spec, "--resources=", resources);
     paths_grant(plan, spec, settings);
     permit(plan, spec, space, "serve:sql.*");
-    EACH_PAIR (database, member_of(resources, "sql"))
-        rules_permit(plan, spec, space, member_of(database.value, "outbox"));
+    EACH_PAIR (database, value_member(resources, "sql"))
+        rules_permit(plan, spec, space, value_member(database.value, "outbox"));
 }
 
 static void kafka_add(struct plan *plan, const char *space, struct bytes settings)
 {
-    const struct bytes mapping = member_of(settings, "kafka"),
-                       named = member_of(mapping, "namespace");
+    const struct bytes mapping = value_member(settings, "kafka"),
+                       named = value_member(mapping, "namespace");
     struct spec *spec = spec_add(plan, ROLE_KAFKA, space, node_key(settings, "kafka"));
     struct node_pair pair;
     if (named.size > 0 && strcmp(TEXT(named), space) != 0)
         REJECT(&plan->config, named, "this mapping belongs to the namespace %s; remove 'namespace'",
                space);
-    node_append(&spec->lists, member_of(mapping, "in"));
-    node_append(&spec->lists, member_of(mapping, "out"));
-    node_append(&spec->omitted, member_of(mapping, "names"));
+    node_append(&spec->lists, value_member(mapping, "in"));
+    node_append(&spec->lists, value_member(mapping, "out"));
+    node_append(&spec->omitted, value_member(mapping, "names"));
     references_grant(plan, spec, mapping, false, false);
     section_attach(plan, spec, "", mapping);
-    if (member_of(mapping, "names").size == 0)
+    if (value_member(mapping, "names").size == 0)
         ADD(words, "--names=standard");
     option_pass(plan, spec, mapping, "names");
     paths_grant(plan, spec, settings);
     permit(plan, spec, space, "read");
-    rules_permit(plan, spec, space, member_of(mapping, "in"));
-    EACH_PAIR (pair, member_of(mapping, "asyncapi")) {
+    rules_permit(plan, spec, space, value_member(mapping, "in"));
+    EACH_PAIR (pair, value_member(mapping, "asyncapi")) {
         (void)path_grant(plan, spec, pair.value, false);
         permit(plan, spec, space, "serve:asyncapi");
     }
@@ -705,12 +706,12 @@ static void kafka_add(struct plan *plan, const char *space, struct bytes setting
 
 static void scripts_add(struct plan *plan, const char *space, struct bytes settings)
 {
-    const struct bytes scripts = member_of(settings, "scripts");
+    const struct bytes scripts = value_member(settings, "scripts");
     struct spec *spec = spec_add(plan, ROLE_SCRIPTS, space, scripts);
     ADD(environment, "HOME=%s", state_grant(plan, spec, FORMAT("scripts-%s", space)));
     ADD(environment, "TMPDIR=%s", spec->state);
     ADD(environment, SCRIPT_DIRECTORY_VARIABLE "=%s",
-        strcmp(TEXT(member_of(scripts, "directory")), "shared") == 0 ? "shared" : "attempt");
+        strcmp(TEXT(value_member(scripts, "directory")), "shared") == 0 ? "shared" : "attempt");
     spec->sandbox.runs_scripts = true;
     type_serve(plan, spec, space, "shell");
     type_serve(plan, spec, space, "script");
@@ -731,7 +732,7 @@ static bool is_within(const char *inner, const char *outer)
 static void shared_directory_check(struct plan *plan, struct bytes node)
 {
     const char *path = plan->files.directory;
-    const struct bytes to = member_of(SETTING("backup"), "to");
+    const struct bytes to = value_member(SETTING("backup"), "to");
     const char *backups = to.size > 0 && !plan->backup.is_bucket ? plan->backup.to : plan->data;
 
     bool is_exposed = false;
@@ -744,7 +745,7 @@ static void shared_directory_check(struct plan *plan, struct bytes node)
                "'directory' must not contain this file, the secret, the data directory or the "
                "backups");
 
-    const struct bytes archive = member_of(SETTING("archive"), "to");
+    const struct bytes archive = value_member(SETTING("archive"), "to");
     if (archive.size > 0 && is_within(config_path(&plan->config, archive), path))
         REJECT(&plan->config, archive, "'to' must not be inside 'files.directory'");
     TEXTS_ADD(&plan->config.arena, &plan->hidden, "%s", path);
@@ -753,7 +754,7 @@ static void shared_directory_check(struct plan *plan, struct bytes node)
 static void files_grant(struct plan *plan, struct spec *spec)
 {
     struct arena *arena = &plan->config.arena;
-    const struct bytes s3 = member_of(SETTING("files"), "s3");
+    const struct bytes s3 = value_member(SETTING("files"), "s3");
     /* An archived run may refer to the file of a child in another namespace. */
     const char *slash = spec->role != ROLE_ARCHIVE ? strchr(spec->name, '/') : NULL;
 
@@ -778,12 +779,12 @@ static void files_grant(struct plan *plan, struct spec *spec)
 static void files_add(struct plan *plan)
 {
     struct config *config = &plan->config;
-    const struct bytes section = member_of(config->document.root, "files");
-    const struct bytes directory = member_of(section, "directory");
+    const struct bytes section = value_member(config->document.root, "files");
+    const struct bytes directory = value_member(section, "directory");
     plan->files.data = plan->data;
     file_setup_make(&plan->files, &config->arena, section, config->directory, config->is_dev,
                     config->node_count);
-    if (directory.size > 0 && member_of(section, "s3").size > 0)
+    if (directory.size > 0 && value_member(section, "s3").size > 0)
         REJECT(config, directory, "'files' takes either 'directory' or 's3'");
     if (plan->files.place == FILES_SHARED)
         shared_directory_check(plan, directory);
@@ -819,20 +820,20 @@ void plan_make(struct plan *plan)
     gateway_add(plan);
     if (SETTING("traces").size > 0)
         traces_add(plan);
-    if (member_of(SETTING("backup"), "to").size > 0)
+    if (value_member(SETTING("backup"), "to").size > 0)
         backup_add(plan);
-    if (member_of(SETTING("archive"), "to").size > 0)
+    if (value_member(SETTING("archive"), "to").size > 0)
         archives_add(plan);
-    if (config->is_dev && member_of(SETTING("namespaces"), "default").size == 0)
+    if (config->is_dev && value_member(SETTING("namespaces"), "default").size == 0)
         connect_add(plan, "default", bytes_of(NULL, 0));
     hooks_add(plan);
     EACH_PAIR (pair, SETTING("namespaces")) {
         const char *space = TEXT(pair.key_node);
-        const struct bytes scripts = member_of(pair.value, "scripts");
+        const struct bytes scripts = value_member(pair.value, "scripts");
         connect_add(plan, space, pair.value);
         if (has_resources(pair.value, "sql"))
             sql_add(plan, space, pair.value);
-        if (member_of(pair.value, "kafka").size > 0)
+        if (value_member(pair.value, "kafka").size > 0)
             kafka_add(plan, space, pair.value);
         if (scripts.size > 0 && !is_off(scripts))
             scripts_add(plan, space, pair.value);

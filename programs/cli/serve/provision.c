@@ -57,7 +57,7 @@ enum pawl_error provision_list(struct provision *provision)
             return error;
         }
         const struct bytes page = answer_take(provision, answer);
-        EACH_ELEMENT (credential, member_of(page, "credentials")) {
+        EACH_ELEMENT (credential, value_member(page, "credentials")) {
             const struct bytes name = value_map_string(credential, BYTES_LITERAL("name"));
             if (bytes_have_prefix(name, BYTES_LITERAL(CREDENTIAL_PREFIX)) ||
                 bytes_equal(name, BYTES_LITERAL(FORMATION_TOKEN_NAME)))
@@ -214,16 +214,16 @@ static uint64_t failed_seconds_of(struct bytes node)
 /* Takes one of the `rules` that pawl_retention answers. */
 static struct periods periods_of_rule(struct bytes rule)
 {
-    return (struct periods){seconds_of(member_of(rule, "keepSeconds")),
-                            failed_seconds_of(member_of(rule, "keepFailedSeconds"))};
+    return (struct periods){seconds_of(value_member(rule, "keepSeconds")),
+                            failed_seconds_of(value_member(rule, "keepFailedSeconds"))};
 }
 
 /* Returns false if the whole namespace has no rule. */
 static bool periods_find(struct bytes answer, struct periods *periods_out)
 {
     struct bytes rule;
-    EACH_ELEMENT (rule, member_of(answer, "rules"))
-        if (value_kind_of(member_of(rule, "definition")) == VALUE_NULL) {
+    EACH_ELEMENT (rule, value_member(answer, "rules"))
+        if (value_kind_of(value_member(rule, "definition")) == VALUE_NULL) {
             *periods_out = periods_of_rule(rule);
             return true;
         }
@@ -234,8 +234,8 @@ static bool periods_find(struct bytes answer, struct periods *periods_out)
 static struct periods periods_of_file(struct bytes node, struct periods stored)
 {
     struct periods wanted = {
-        seconds_of(value_kind_of(node) == VALUE_MAP ? member_of(node, "keep") : node),
-        failed_seconds_of(member_of(node, "failed"))};
+        seconds_of(value_kind_of(node) == VALUE_MAP ? value_member(node, "keep") : node),
+        failed_seconds_of(value_member(node, "failed"))};
     if (wanted.failed_s == 0 && wanted.keep_s != 0 && stored.failed_s >= wanted.keep_s)
         wanted.failed_s = stored.failed_s;
     return wanted;
@@ -293,13 +293,13 @@ static struct rules rules_list(struct provision *provision)
         if (!provision->plan->config.is_dev)
             rule_add(provision, &rules,
                      (struct rule){RULE_ARCHIVE, name, "",
-                                   .node = member_of(space.value, "archiveAfter")});
-        rule_add(
-            provision, &rules,
-            (struct rule){RULE_RETENTION, name, "", .node = member_of(space.value, "retention")});
+                                   .node = value_member(space.value, "archiveAfter")});
         rule_add(provision, &rules,
-                 (struct rule){RULE_QUOTA, name, "", .node = member_of(space.value, "quota")});
-        EACH_PAIR (limit, member_of(space.value, "limits"))
+                 (struct rule){RULE_RETENTION, name, "",
+                               .node = value_member(space.value, "retention")});
+        rule_add(provision, &rules,
+                 (struct rule){RULE_QUOTA, name, "", .node = value_member(space.value, "quota")});
+        EACH_PAIR (limit, value_member(space.value, "limits"))
             rule_add(provision, &rules,
                      (struct rule){RULE_LIMIT, name, STRING(limit.key), .node = limit.value});
     }
@@ -349,7 +349,7 @@ static enum pawl_error archiving_apply(struct provision *provision, struct pawl 
     TRY(retention_suspend_ask(pawl, rule->space, true, NULL, &provision->diag));
     TRY(retention_read(provision, pawl, &answer));
 
-    EACH_ELEMENT (stored, member_of(answer, "rules")) {
+    EACH_ELEMENT (stored, value_member(answer, "rules")) {
         const struct bytes definition = value_map_string(stored, BYTES_LITERAL("definition"));
         const uint64_t keep_s = periods_of_rule(stored).keep_s;
         if (definition.size > 0 && keep_s != 0 && keep_s * 1000 < config_duration_ms(rule->node))
@@ -424,7 +424,7 @@ static enum pawl_error retention_remove(struct provision *provision, const struc
 {
     const struct rule rule = {
         .kind = RULE_RETENTION,
-        .space = config_text(&provision->plan->config, member_of(stored, "namespace")),
+        .space = config_text(&provision->plan->config, value_member(stored, "namespace")),
         .type = ""};
     const uint64_t key = rule_key(provision, &rule);
     *is_removed_out = false;
@@ -493,15 +493,15 @@ static enum pawl_error omitted_rules_remove(struct provision *provision, struct 
         return PAWL_OK;
 
     TRY(retention_read(provision, provision->admin, &answer));
-    EACH_ELEMENT (element, member_of(answer, "rules")) {
+    EACH_ELEMENT (element, value_member(answer, "rules")) {
         bool is_removed;
         TRY(retention_remove(provision, rules, element, &is_removed));
         if (!is_removed && periods_of_rule(element).keep_s != 0)
             texts_append(&provision->arena, &deleting,
-                         config_text(config, member_of(element, "namespace")));
+                         config_text(config, value_member(element, "namespace")));
     }
 
-    EACH_ELEMENT (element, member_of(answer, "suspended")) {
+    EACH_ELEMENT (element, value_member(answer, "suspended")) {
         const char *space = config_text(config, element);
         TRY(suspension_end(provision, rules, space, texts_contain(&deleting, space)));
     }

@@ -20,33 +20,33 @@ static uint64_t number_of(struct bytes node)
 
 void record_read(struct bytes answer, struct arena *arena, struct record *record_out)
 {
-    const struct bytes value = member_of(answer, "value"), rules = member_of(value, "rules");
+    const struct bytes value = value_member(answer, "value"), rules = value_member(value, "rules");
     struct record *record = record_out;
     struct bytes element;
     size_t former_count = 0, machine_count = 0;
-    *record = (struct record){.version = number_of(member_of(answer, "version")),
-                              .revision = number_of(member_of(value, "revision")),
-                              .turn_holder = number_of(member_of(value, "turn")),
-                              .turn_until_ms = number_of(member_of(value, "turnUntil")),
-                              .broken_part = number_of(member_of(value, "brokenPart")),
-                              .broken_revision = number_of(member_of(value, "brokenBy")),
-                              .file_store = number_of(member_of(value, "files")),
+    *record = (struct record){.version = number_of(value_member(answer, "version")),
+                              .revision = number_of(value_member(value, "revision")),
+                              .turn_holder = number_of(value_member(value, "turn")),
+                              .turn_until_ms = number_of(value_member(value, "turnUntil")),
+                              .broken_part = number_of(value_member(value, "brokenPart")),
+                              .broken_revision = number_of(value_member(value, "brokenBy")),
+                              .file_store = number_of(value_member(value, "files")),
                               .has_bucket = value_map_is_true(value, BYTES_LITERAL("bucket"))};
 
-    EACH_ELEMENT (element, member_of(value, "former"))
+    EACH_ELEMENT (element, value_member(value, "former"))
         if (former_count < FORMER_REVISIONS_MAX)
             record->former[former_count++] = number_of(element);
-    EACH_ELEMENT (element, member_of(value, "machines"))
+    EACH_ELEMENT (element, value_member(value, "machines"))
         if (machine_count < RECORDED_MACHINES_MAX)
             record->machines[machine_count++] = (struct recorded_machine){
-                number_of(member_of(element, "name")), number_of(member_of(element, "by"))};
+                number_of(value_member(element, "name")), number_of(value_member(element, "by"))};
 
     record->rules = arena_array(arena, node_elements_of(rules).left + 1, sizeof *record->rules);
     memory_require(record->rules != NULL);
     EACH_ELEMENT (element, rules)
         record->rules[record->rule_count++] = (struct recorded_rule){
-            number_of(member_of(element, "key")), number_of(member_of(element, "is")),
-            number_of(member_of(element, "by")), number_of(member_of(element, "periods"))};
+            number_of(value_member(element, "key")), number_of(value_member(element, "is")),
+            number_of(value_member(element, "by")), number_of(value_member(element, "periods"))};
 }
 
 void record_write(const struct record *record, struct buffer *out)

@@ -105,16 +105,16 @@ static enum pawl_error secret_read(struct config *config, struct secret *secret,
     struct bytes value;
     int64_t generation = 0;
     TRY(json_load(secret->path, &config->arena, &value, diag));
-    if (strcmp(config_text(config, member_of(value, "format")), SECRET_FORMAT) != 0 ||
+    if (strcmp(config_text(config, value_member(value, "format")), SECRET_FORMAT) != 0 ||
         !key_parse(value_map_string(value, BYTES_LITERAL("clusterSecret")), secret->cluster) ||
         !key_parse(value_map_string(value, BYTES_LITERAL("rootSecret")), secret->root) ||
-        !value_integer(member_of(value, "generation"), &generation) || generation < 1)
+        !value_integer(value_member(value, "generation"), &generation) || generation < 1)
         return diag_fail(diag, PAWL_E_INVALID, "%s was not written by pawl secret create",
                          secret->path);
     secret->generation = (uint64_t)generation;
-    secret->founders = config_text(config, member_of(value, "founders"));
-    secret->founder = config_text(config, member_of(value, "founder"));
-    secret->prepared = member_of(value, "formation");
+    secret->founders = config_text(config, value_member(value, "founders"));
+    secret->founder = config_text(config, value_member(value, "founder"));
+    secret->prepared = value_member(value, "formation");
     secret_derive(secret, "join", secret->formation.token_secret);
     return value_kind_of(secret->prepared) == VALUE_NULL ? PAWL_OK
                                                          : prepared_read(config, secret, diag);

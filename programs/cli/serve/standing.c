@@ -17,8 +17,8 @@ static struct bytes own_member_of(struct bytes status)
 {
     struct bytes member;
 
-    EACH_ELEMENT (member, member_of(status, "members"))
-        if (bytes_equal(member_of(member, "node"), member_of(status, "node")))
+    EACH_ELEMENT (member, value_member(status, "members"))
+        if (bytes_equal(value_member(member, "node"), value_member(status, "node")))
             return member;
     return bytes_of(NULL, 0);
 }
@@ -26,7 +26,7 @@ static struct bytes own_member_of(struct bytes status)
 bool standing_is_joining(struct bytes status)
 {
     return !has_text(status, "role", "stopped") &&
-           node_elements_of(member_of(status, "members")).left > 0 &&
+           node_elements_of(value_member(status, "members")).left > 0 &&
            own_member_of(status).size == 0;
 }
 
@@ -51,13 +51,13 @@ void standing_read(struct standing *standing, const struct config *config, struc
                              "prints the reason"};
     const enum standing_state state = state_of(status);
     int64_t voters = 0;
-    (void)value_integer(member_of(status, "votersWanted"), &voters);
+    (void)value_integer(value_member(status, "votersWanted"), &voters);
     standing->is_leader = has_text(status, "role", "leader");
     standing->lacks_voters = voters == 1 && config->voter_count > 1;
 
     /* A node that is still joining does not know. */
     if (state == standing->state || standing_is_joining(status) ||
-        (state != STANDING_STOPPED && node_elements_of(member_of(status, "members")).left == 0))
+        (state != STANDING_STOPPED && node_elements_of(value_member(status, "members")).left == 0))
         return;
     standing->state = state;
     log_print(state == STANDING_ACTIVE || state == STANDING_STANDBY ? "info" : "warn", "%s",
@@ -108,7 +108,7 @@ static struct bytes member_of_machine(struct provision *provision, struct bytes 
         if (strcmp(config->nodes[i].name, name) == 0)
             address = config->nodes[i].client_address;
 
-    EACH_ELEMENT (member, member_of(status, "members"))
+    EACH_ELEMENT (member, value_member(status, "members"))
         if (has_text(member, "name", name) ||
             (address != NULL && has_text(member, "clientAddress", address)))
             return member;
@@ -147,7 +147,7 @@ bool standing_allows_restart(const struct standing *standing, struct provision *
     /* A single voter never has a spare one, and must still be able to change. */
     const struct bytes cluster = buffer_bytes(&report);
     int64_t voters = 0;
-    (void)value_integer(member_of(cluster, "votersWanted"), &voters);
+    (void)value_integer(value_member(cluster, "votersWanted"), &voters);
     const bool is_allowed =
         cluster.size > 0 &&
         (voters == 1 || value_map_string(cluster, BYTES_LITERAL("leader")).size == 0 ||

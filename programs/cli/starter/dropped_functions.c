@@ -42,7 +42,7 @@ static char *text_of(struct look *look, struct bytes map, const char *key)
 static int64_t number_of(struct bytes map, const char *key)
 {
     int64_t number = 0;
-    (void)value_integer(member_of(map, key), &number);
+    (void)value_integer(value_member(map, key), &number);
     return number;
 }
 
@@ -119,7 +119,7 @@ static enum pawl_error schedule_pause(struct look *look, struct pawl *pawl, stru
     struct bytes newest;
     int64_t number = 0;
     if (audit_read(pawl, 1, &audit) == PAWL_OK)
-        EACH_ELEMENT (newest, member_of(value_of(audit), "acts"))
+        EACH_ELEMENT (newest, value_member(value_of(audit), "acts"))
             number = number_of(newest, "number");
     pawl_answer_free(audit);
 
@@ -139,7 +139,7 @@ static enum pawl_error schedules_pause(struct look *look, const char *space, con
         struct pawl_answer *answer = NULL;
         struct bytes schedule;
         error = pawl_schedule_list(pawl, &list, &answer, NULL);
-        EACH_ELEMENT (schedule, member_of(value_of(answer), "schedules"))
+        EACH_ELEMENT (schedule, value_member(value_of(answer), "schedules"))
             if (error == PAWL_OK && !value_map_is_true(schedule, BYTES_LITERAL("isPaused")))
                 error = schedule_pause(look, pawl, schedule);
 
@@ -164,7 +164,7 @@ static enum pawl_error is_paused_since(struct look *look, struct pawl *pawl, con
     TRY(audit_read(pawl, AUDIT_RECORDS_MAX, &audit));
 
     *is_paused_out = false;
-    EACH_ELEMENT (record, member_of(value_of(audit), "acts"))
+    EACH_ELEMENT (record, value_member(value_of(audit), "acts"))
         *is_paused_out |= number_of(record, "number") > number &&
                           strcmp(text_of(look, record, "act"), "schedule-paused") == 0 &&
                           strcmp(text_of(look, record, "namespace"), space) == 0 &&
@@ -238,7 +238,7 @@ static enum pawl_error check(struct look *look, struct pawl *pawl)
     struct texts found = {0};
     struct bytes orphan;
     enum pawl_error error = pawl_orphans(pawl, &answer, NULL);
-    EACH_ELEMENT (orphan, member_of(value_of(answer), "orphans"))
+    EACH_ELEMENT (orphan, value_member(value_of(answer), "orphans"))
         if (error == PAWL_OK)
             error = orphan_handle(look, orphan, &found);
     pawl_answer_free(answer);
@@ -277,14 +277,14 @@ static enum pawl_error workers_read(struct look *look, struct pawl *pawl)
     struct bytes session, node, type;
     TRY(pawl_workers(pawl, NULL, &answer, NULL));
 
-    EACH_ELEMENT (session, member_of(value_of(answer), "workers")) {
+    EACH_ELEMENT (session, value_member(value_of(answer), "workers")) {
         const char *state = text_of(look, session, "state");
         if (strcmp(state, "stopping") == 0)
             continue;
 
         const struct worker_life life = workers_find(workers, (pid_t)number_of(session, "pid"));
         is_connected[life.index] |= life.start != 0 && strcmp(state, "away") != 0;
-        EACH_ELEMENT (node, member_of(session, "types"))
+        EACH_ELEMENT (node, value_member(session, "types"))
             if (value_string(node, &type))
                 type_note(look, text_of(look, session, "namespace"), type, life.start != 0);
     }

@@ -68,9 +68,9 @@ static enum pawl_error unschedule(struct pawl *pawl, const char *namespace_name,
     struct buffer text = {0};
     enum pawl_error error = pawl_definition_show(pawl, name, NULL, &shown, diag);
     const struct bytes definition =
-        error == PAWL_OK ? member_of(value_of(shown), "definition") : bytes_of(NULL, 0);
+        error == PAWL_OK ? value_member(value_of(shown), "definition") : bytes_of(NULL, 0);
 
-    if (member_of(definition, "schedule").size > 0) {
+    if (value_member(definition, "schedule").size > 0) {
         const struct bytes latest = value_map_string(value_of(shown), BYTES_LITERAL("version"));
         revision_name(latest, latest, false, version);
         unscheduled_write(definition, version, &text);
@@ -145,7 +145,7 @@ bool orphans_unschedule(const struct project *project)
     bool is_done = cluster_open(project, NULL, &pawl, &diag) == PAWL_OK &&
                    pawl_schedule_list(pawl, &all, &answer, &diag) == PAWL_OK;
     if (is_done)
-        EACH_ELEMENT (schedule, member_of(value_of(answer), "schedules"))
+        EACH_ELEMENT (schedule, value_member(value_of(answer), "schedules"))
             is_done &= schedule_check(project, schedule);
     pawl_answer_free(answer);
     pawl_close(pawl);

@@ -21,7 +21,7 @@ void project_workers_load(struct dev_workers *workers, const struct arguments *a
 
     struct node_pair pair;
     workers->directory = texts_format(&workers->arena, "%s", config->directory);
-    EACH_PAIR (pair, member_of(config_get(config, "dev"), "workers"))
+    EACH_PAIR (pair, value_member(config_get(config, "dev"), "workers"))
         workers_add(workers, config_text(config, pair.key_node), config_text(config, pair.value));
 }
 
@@ -34,9 +34,9 @@ static enum pawl_error connected_find(struct dev_workers *workers, struct pawl *
     TRY(pawl_workers(pawl, NULL, &answer, diag));
     list.data = pawl_answer_msgpack(answer, &list.size);
 
-    EACH_ELEMENT (session, member_of(list, "workers")) {
+    EACH_ELEMENT (session, value_member(list, "workers")) {
         int64_t pid = 0;
-        (void)value_integer(member_of(session, "pid"), &pid);
+        (void)value_integer(value_member(session, "pid"), &pid);
         const struct worker_life life = workers_find(workers, (pid_t)pid);
         is_connected_out[life.index] |= life.start != 0;
     }

@@ -124,7 +124,7 @@ enum pawl_error watch_set(struct watch *watch, struct config *config, struct paw
     struct node_pairs namespaces = node_pairs_of(config_get(config, "namespaces"));
     for (struct node_pair pair; node_pair_next(&namespaces, &pair);) {
         const uint8_t is_strict = value_map_is_true(pair.value, BYTES_LITERAL("pedantic"));
-        struct node_elements paths = node_elements_of(member_of(pair.value, "definitions"));
+        struct node_elements paths = node_elements_of(value_member(pair.value, "definitions"));
         for (struct bytes node; node_element_next(&paths, &node);) {
             char *path = config_path(config, node);
             terminal_shorten_paths(path);

@@ -32,11 +32,6 @@ struct parts {
 static struct type type_read(struct reader *reader, struct bytes schema, const char *name,
                              const struct trail *outer);
 
-static struct bytes member(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 static bool is_text(struct bytes value, struct bytes wanted)
 {
     struct bytes text;
@@ -126,11 +121,11 @@ struct bytes reference_target(struct reader *reader, struct bytes schema)
 /* Follows schemas that only stand for another one. A definition under `$defs` has its own name. */
 static struct bytes alias_follow(struct reader *reader, struct bytes schema, const char **name)
 {
-    for (size_t i = 0; i < PARTS_MAX && member(schema, "properties").size == 0; i++) {
-        struct node_elements included = node_elements_of(member(schema, "allOf"));
+    for (size_t i = 0; i < PARTS_MAX && value_member(schema, "properties").size == 0; i++) {
+        struct node_elements included = node_elements_of(value_member(schema, "allOf"));
         struct bytes key = {NULL, 0};
         struct bytes target = reference_follow(reader, schema, &key);
-        if (included.left + (target.size > 0) != 1 || member(schema, "required").size > 0)
+        if (included.left + (target.size > 0) != 1 || value_member(schema, "required").size > 0)
             break;
         (void)node_element_next(&included, &target);
         if (key.size > 0 && utf8_is_valid(key) && *name != NULL)
@@ -143,7 +138,7 @@ static struct bytes alias_follow(struct reader *reader, struct bytes schema, con
 
 static void parts_collect(struct reader *reader, struct bytes schema, struct parts *parts)
 {
-    struct node_elements included = node_elements_of(member(schema, "allOf"));
+    struct node_elements included = node_elements_of(value_member(schema, "allOf"));
     struct bytes part, key;
     for (size_t i = 0; i < parts->count; i++)
         if (parts->part[i].data == schema.data)
@@ -163,7 +158,7 @@ static struct bytes keyword(const struct parts *parts, const char *key)
 {
     struct bytes value = {NULL, 0};
     for (size_t i = 0; i < parts->count && value.size == 0; i++)
-        value = member(parts->part[i], key);
+        value = value_member(parts->part[i], key);
     return value;
 }
 
@@ -175,10 +170,10 @@ enum nullness { NULL_POSSIBLE, NULL_BY_NULLABLE, NULL_REJECTED };
 /* Reads at most `*budget` schemas, because references can form cycles. */
 static enum nullness nullness_of(struct reader *reader, struct bytes schema, size_t *budget)
 {
-    const struct bytes types = member(schema, "type"), any_of = member(schema, "anyOf");
-    struct node_elements included = node_elements_of(member(schema, "allOf"));
+    const struct bytes types = value_member(schema, "type"), any_of = value_member(schema, "anyOf");
+    struct node_elements included = node_elements_of(value_member(schema, "allOf"));
     struct node_elements branches =
-        node_elements_of(any_of.size > 0 ? any_of : member(schema, "oneOf"));
+        node_elements_of(any_of.size > 0 ? any_of : value_member(schema, "oneOf"));
     if (schema.size == 0 || *budget == 0)
         return NULL_POSSIBLE;
     --*budget;
@@ -303,13 +298,13 @@ static struct record_field *field_add(struct reader *reader, struct record *reco
 static void fields_read(struct reader *reader, const struct parts *parts, struct record *record)
 {
     for (size_t i = 0; i < parts->count; i++) {
-        struct node_pairs pairs = node_pairs_of(member(parts->part[i], "properties"));
+        struct node_pairs pairs = node_pairs_of(value_member(parts->part[i], "properties"));
         struct node_pair pair;
         while (node_pair_next(&pairs, &pair))
             (void)field_add(reader, record, pair.key, pair.value);
     }
     for (size_t i = 0; i < parts->count; i++) {
-        struct node_elements required = node_elements_of(member(parts->part[i], "required"));
+        struct node_elements required = node_elements_of(value_member(parts->part[i], "required"));
         struct bytes element, name;
         while (node_element_next(&required, &element) && value_string(element, &name)) {
             struct record_field *field = field_add(reader, record, name, bytes_of(NULL, 0));

@@ -15,11 +15,6 @@ struct pass {
     size_t count, capacity;
 };
 
-static struct bytes member(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 static bool allows_values(struct bytes schema)
 {
     bool truth;
@@ -77,8 +72,8 @@ static void names_add(struct pass *pass, const struct visit *at, struct bytes li
 /* Returns true for the record of an OpenAPI base schema, which does not list its subtypes. */
 static bool has_subtypes(const struct reader *reader, const struct visit *at)
 {
-    if (member(at->schema, "discriminator").size == 0 || member(at->schema, "oneOf").size > 0 ||
-        member(at->schema, "anyOf").size > 0)
+    if (value_member(at->schema, "discriminator").size == 0 ||
+        value_member(at->schema, "oneOf").size > 0 || value_member(at->schema, "anyOf").size > 0)
         return false;
     for (size_t i = 0; i < reader->seen_count; i++)
         if (reader->seen[i].schema == at->schema.data)
@@ -91,19 +86,19 @@ static void record_visit(struct pass *pass, const struct visit *at)
     static const char *const open[] = {"additionalProperties", "patternProperties"};
     static const char *const dependent[] = {"dependentRequired", "dependentSchemas"};
     struct record *record = record_find(pass->reader->model, at->type.record);
-    struct node_pairs pairs = node_pairs_of(member(at->schema, "properties"));
+    struct node_pairs pairs = node_pairs_of(value_member(at->schema, "properties"));
     struct node_pair pair;
     for (size_t i = 0; i < sizeof open / sizeof open[0] && record != NULL; i++)
-        if (allows_values(member(at->schema, open[i])))
+        if (allows_values(value_member(at->schema, open[i])))
             record->omitted = open[i];
     if (record != NULL && has_subtypes(pass->reader, at))
         record->omitted = "discriminator";
     while (node_pair_next(&pairs, &pair))
         if (allows_values(pair.value))
             member_add(pass, at, pair.key, pair.value);
-    names_add(pass, at, member(at->schema, "required"));
+    names_add(pass, at, value_member(at->schema, "required"));
     for (size_t i = 0; i < sizeof dependent / sizeof dependent[0]; i++)
-        for (pairs = node_pairs_of(member(at->schema, dependent[i]));
+        for (pairs = node_pairs_of(value_member(at->schema, dependent[i]));
              node_pair_next(&pairs, &pair);) {
             member_add(pass, at, pair.key, bytes_of(NULL, 0));
             names_add(pass, at, pair.value);
@@ -131,16 +126,17 @@ static void schema_visit(struct pass *pass, struct visit at)
     if (at.type.kind == TYPE_RECORD) {
         record_visit(pass, &at);
     } else {
-        enqueue(pass, *at.type.element, member(at.schema, "items"), at.is_condition);
-        enqueue(pass, *at.type.element, member(at.schema, "additionalProperties"), at.is_condition);
-        enqueue(pass, *at.type.element, member(at.schema, "contains"), true);
+        enqueue(pass, *at.type.element, value_member(at.schema, "items"), at.is_condition);
+        enqueue(pass, *at.type.element, value_member(at.schema, "additionalProperties"),
+                at.is_condition);
+        enqueue(pass, *at.type.element, value_member(at.schema, "contains"), true);
         groups_enqueue(pass, &at, *at.type.element, "prefixItems properties patternProperties");
     }
     enqueue(pass, at.type, reference_target(pass->reader, at.schema), at.is_condition);
     groups_enqueue(pass, &at, at.type, "allOf anyOf oneOf dependentSchemas");
-    enqueue(pass, at.type, member(at.schema, "if"), true);
-    enqueue(pass, at.type, member(at.schema, "then"), at.is_condition);
-    enqueue(pass, at.type, member(at.schema, "else"), at.is_condition);
+    enqueue(pass, at.type, value_member(at.schema, "if"), true);
+    enqueue(pass, at.type, value_member(at.schema, "then"), at.is_condition);
+    enqueue(pass, at.type, value_member(at.schema, "else"), at.is_condition);
 }
 
 void variants_add(struct reader *reader, struct type type)

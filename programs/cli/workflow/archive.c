@@ -514,7 +514,7 @@ static struct bytes shortest_rule(struct bytes rules, const char *definition, in
     EACH_ELEMENT (rule, rules) {
         const struct bytes name = value_map_string(rule, BYTES_LITERAL("definition"));
         int64_t keep_s;
-        if (!value_integer(member_of(rule, "keepSeconds"), &keep_s))
+        if (!value_integer(value_member(rule, "keepSeconds"), &keep_s))
             keep_s = INT64_MAX;
 
         /* A definition's own rule replaces that of the namespace. */
@@ -539,9 +539,9 @@ static enum pawl_error retention_check(struct archive *archive)
     session_answer_take(session, NULL);
     TRY(pawl_retention(session->pawl, &session->answer, &session->diag));
 
-    const struct bytes rule = shortest_rule(member_of(session_value(session), "rules"),
+    const struct bytes rule = shortest_rule(value_member(session_value(session), "rules"),
                                             values[OPTION_DEFINITION], &keep_s);
-    const bool comes_first = member_of(session_value(session), "suspended").size == 0 &&
+    const bool comes_first = value_member(session_value(session), "suspended").size == 0 &&
                              keep_s <= archive->age_s + (follows ? AGAIN_MS / 1000 : 0);
     if (comes_first && !archive->has_warned) {
         const struct bytes name = value_map_string(rule, BYTES_LITERAL("definition"));

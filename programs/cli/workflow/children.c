@@ -13,9 +13,7 @@ enum pawl_act delete_operation(const struct arguments *arguments)
 
 static long long count_of(struct bytes answer, const char *key)
 {
-    int64_t count = 0;
-    (void)value_integer(value_map_part(answer, bytes_string(key)), &count);
-    return count;
+    return (long long)value_member_integer(answer, key);
 }
 
 void deleted_children_print(struct bytes answer)

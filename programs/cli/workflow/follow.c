@@ -17,14 +17,9 @@ struct follower {
     enum pawl_error result;
 };
 
-static struct bytes text_of(struct bytes event, const char *key)
-{
-    return value_map_string(event, bytes_string(key));
-}
-
 static bool is_event(struct bytes event, const char *name)
 {
-    return bytes_equal(text_of(event, "event"), bytes_string(name));
+    return bytes_equal(value_member_string(event, "event"), bytes_string(name));
 }
 
 static void line_end(struct follower *follower)
@@ -53,7 +48,7 @@ static void chunk_text_print(struct follower *follower, struct bytes text)
 
 static void chunk_print(struct follower *follower, struct bytes event)
 {
-    const struct bytes stream = text_of(event, "stream");
+    const struct bytes stream = value_member_string(event, "stream");
     const struct bytes data = value_map_part(event, BYTES_LITERAL("data"));
     struct bytes text;
     const bool is_text = value_string(data, &text);
@@ -80,7 +75,7 @@ static void notice_print(struct follower *follower, struct bytes event)
         line_end(follower);
     (void)fflush(stdout);
     fprintf(stderr, "%s", follower->is_in_line ? "\n" : "");
-    text_print(stderr, text_of(event, "event"));
+    text_print(stderr, value_member_string(event, "event"));
     fputc(':', stderr);
 
     struct node_pair pair;
@@ -99,13 +94,14 @@ static void page_print(const struct session *session, struct follower *follower)
 {
     struct bytes event;
     EACH_ELEMENT (event, value_map_part(session_value(session), BYTES_LITERAL("events"))) {
-        const struct bytes id = text_of(event, "id");
+        const struct bytes id = value_member_string(event, "id");
         snprintf(follower->after, sizeof follower->after, "%.*s", (int)id.size,
                  (const char *)id.data);
         if (is_event(event, "result"))
-            follower->result = bytes_equal(text_of(event, "status"), BYTES_LITERAL("completed"))
-                                   ? PAWL_OK
-                                   : PAWL_E_WORKFLOW_FAILED;
+            follower->result =
+                bytes_equal(value_member_string(event, "status"), BYTES_LITERAL("completed"))
+                    ? PAWL_OK
+                    : PAWL_E_WORKFLOW_FAILED;
 
         if (wants_json(session->arguments))
             json_print(event);

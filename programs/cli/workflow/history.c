@@ -239,9 +239,9 @@ static void archived_json_print(const struct archived_run *run)
 {
     struct bytes event;
     size_t count = 0;
-    json_part_print("{\"workflowId\":", member_of(run->workflow, "workflowId"));
-    json_part_print(",\"run\":", member_of(run->workflow, "run"));
-    json_part_print(",\"status\":", member_of(run->workflow, "status"));
+    json_part_print("{\"workflowId\":", value_member(run->workflow, "workflowId"));
+    json_part_print(",\"run\":", value_member(run->workflow, "run"));
+    json_part_print(",\"status\":", value_member(run->workflow, "status"));
 
     printf(",\"truncated\":%s,\"events\":[", run->is_truncated ? "true" : "false");
     EACH_ELEMENT (event, run->events)

@@ -38,19 +38,13 @@ static void line_pack(struct bytes row, const char *kind, struct buffer *out)
     }
 }
 
-static int64_t integer_of(struct bytes row, const char *key)
-{
-    int64_t number;
-    return value_integer(value_map_part(row, bytes_string(key)), &number) ? number : 0;
-}
-
 /* Two groups can have the same message, so the line has what else tells them apart. */
 static void error_line_pack(struct bytes error, struct buffer *out)
 {
     const struct bytes effect = value_map_string(error, BYTES_LITERAL("effect"));
     char status[24] = "", kind[64];
-    if (integer_of(error, "status") != 0)
-        snprintf(status, sizeof status, "%lld ", (long long)integer_of(error, "status"));
+    if (value_member_integer(error, "status") != 0)
+        snprintf(status, sizeof status, "%lld ", (long long)value_member_integer(error, "status"));
     snprintf(kind, sizeof kind, "%s%s%.*s", status, effect.size > 0 ? "effect " : "",
              TEXT_OF(effect));
     line_pack(error, kind, out);
@@ -73,13 +67,13 @@ static uint32_t message_lines_pack(struct bytes error, struct buffer *out)
     struct node_elements messages =
         node_elements_of(value_map_part(error, BYTES_LITERAL("messages")));
     const uint32_t line_count = messages.left;
-    int64_t rest = integer_of(error, "count");
+    int64_t rest = value_member_integer(error, "count");
     if (line_count <= 1)
         return 0;
 
     for (struct bytes message; node_element_next(&messages, &message);) {
         line_pack(message, NULL, out);
-        rest -= integer_of(message, "count");
+        rest -= value_member_integer(message, "count");
     }
     return line_count + rest_pack(rest, "with other IDs or numbers", out);
 }
@@ -108,11 +102,11 @@ static uint32_t cause_lines_pack(struct bytes cause, struct buffer *out)
     pack_pair_string(out, "detail", BYTES_LITERAL("several errors, the most frequent first:"));
 
     uint32_t line_count = 1 + error_count;
-    int64_t rest = integer_of(cause, "count");
+    int64_t rest = value_member_integer(cause, "count");
     while (node_element_next(&errors, &error)) {
         error_line_pack(error, out);
         line_count += message_lines_pack(error, out);
-        rest -= integer_of(error, "count");
+        rest -= value_member_integer(error, "count");
     }
     return line_count + rest_pack(rest, "with other errors", out);
 }

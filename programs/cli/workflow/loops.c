@@ -5,9 +5,7 @@
 
 static long long count_of(struct bytes loop, const char *key)
 {
-    int64_t count = 0;
-    (void)value_integer(value_map_part(loop, bytes_string(key)), &count);
-    return count;
+    return (long long)value_member_integer(loop, key);
 }
 
 static void task_print(struct bytes loop)

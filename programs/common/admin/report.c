@@ -65,11 +65,6 @@ static bool flag_of(struct bytes map, const char *key)
     return value_next(&cursor, &head) == PAWL_OK && head.kind == VALUE_BOOL && head.boolean;
 }
 
-static struct bytes text_of(struct bytes map, const char *key)
-{
-    return value_map_string(map, bytes_string(key));
-}
-
 static bool is_text(struct bytes text, const char *wanted)
 {
     return bytes_equal(text, bytes_string(wanted));
@@ -84,9 +79,9 @@ enum maintenance maintenance_of(struct bytes status)
         return MAINTENANCE_OFF;
 
     while (value_take(&cursor, &part) == PAWL_OK)
-        if (is_text(text_of(part, "name"), REPORT_PART_MAINTENANCE))
-            return is_text(text_of(part, "state"), "ready") ? MAINTENANCE_IDLE
-                                                            : MAINTENANCE_DRAINING;
+        if (is_text(value_member_string(part, "name"), REPORT_PART_MAINTENANCE))
+            return is_text(value_member_string(part, "state"), "ready") ? MAINTENANCE_IDLE
+                                                                        : MAINTENANCE_DRAINING;
     return MAINTENANCE_OFF;
 }
 
@@ -94,7 +89,7 @@ enum maintenance maintenance_of(struct bytes status)
 
 static bool is_leading(struct bytes status)
 {
-    return is_text(text_of(status, "role"), "leader");
+    return is_text(value_member_string(status, "role"), "leader");
 }
 
 /* A node that has lost its store may know none. */
@@ -138,20 +133,21 @@ static uint64_t reach_of(const struct scene *scene, const struct node *node)
 
 static void look_at(struct scene *scene, struct node *node)
 {
-    const struct bytes role = text_of(node->member, "role");
+    const struct bytes role = value_member_string(node->member, "role");
     const uint64_t has = reach_of(scene, node);
-    node->name = text_of(node->member, "name");
+    node->name = value_member_string(node->member, "name");
     node->votes = is_text(role, "voter") || is_text(role, "arriving");
     node->voted = is_text(role, "voter") || is_text(role, "leaving");
-    node->role = node->votes && node->status.size > 0 ? text_of(node->status, "role") : role;
+    node->role =
+        node->votes && node->status.size > 0 ? value_member_string(node->status, "role") : role;
     node->behind = scene->commit_index > has ? scene->commit_index - has : 0;
     node->is_stalled = flag_of(node->status, "stalled") || flag_of(node->member, "stalled");
-    node->is_sound = node->status.size > 0 && !node->is_stalled &&
-                     !flag_of(node->status, "voteWithheld") &&
-                     !flag_of(node->status, "verifyingStore") &&
-                     text_of(node->status, "stoppedBecause").size == 0 &&
-                     text_of(node->status, "quarantinedBecause").size == 0 &&
-                     text_of(node->status, "waitingFor").size == 0 && node->behind <= LEVEL_ENTRIES;
+    node->is_sound =
+        node->status.size > 0 && !node->is_stalled && !flag_of(node->status, "voteWithheld") &&
+        !flag_of(node->status, "verifyingStore") &&
+        value_member_string(node->status, "stoppedBecause").size == 0 &&
+        value_member_string(node->status, "quarantinedBecause").size == 0 &&
+        value_member_string(node->status, "waitingFor").size == 0 && node->behind <= LEVEL_ENTRIES;
     scene->is_joint = scene->is_joint || is_text(role, "arriving") || is_text(role, "leaving");
 }
 
@@ -228,8 +224,8 @@ static const char *hold_of(const struct scene *scene, const struct node *node)
 static int compare_releases(const struct node *a, const struct node *b)
 {
     char texts[2][TEXT_BYTES];
-    snprintf(texts[0], TEXT_BYTES, "%.*s", TEXT(text_of(a->status, "version")));
-    snprintf(texts[1], TEXT_BYTES, "%.*s", TEXT(text_of(b->status, "version")));
+    snprintf(texts[0], TEXT_BYTES, "%.*s", TEXT(value_member_string(a->status, "version")));
+    snprintf(texts[1], TEXT_BYTES, "%.*s", TEXT(value_member_string(b->status, "version")));
     return strverscmp(texts[0], texts[1]);
 }
 
@@ -347,7 +343,7 @@ static void maintenance_problem(struct scene *scene, const struct node *node)
 
 static const char *recovery_text(const struct node *node)
 {
-    const struct bytes cause = text_of(node->status, "recoveryCause");
+    const struct bytes cause = value_member_string(node->status, "recoveryCause");
     if (is_text(cause, "moved"))
         return "has a new address";
     return is_text(cause, "rolled-back") ? "was started from an older copy" : "lost data";
@@ -355,17 +351,17 @@ static const char *recovery_text(const struct node *node)
 
 static void node_problems(struct scene *scene, const struct node *node)
 {
-    const struct bytes waits = text_of(node->status, "waitingFor");
-    const struct bytes stopped = text_of(node->status, "stoppedBecause");
-    const struct bytes quarantined = text_of(node->status, "quarantinedBecause");
-    const struct bytes unfit = text_of(node->status, "unfitToLead");
+    const struct bytes waits = value_member_string(node->status, "waitingFor");
+    const struct bytes stopped = value_member_string(node->status, "stoppedBecause");
+    const struct bytes quarantined = value_member_string(node->status, "quarantinedBecause");
+    const struct bytes unfit = value_member_string(node->status, "unfitToLead");
     if (node->status.size == 0) {
         /* Under pawl serve, an empty node answers no client until a leader has admitted it. */
         const bool may_be_empty =
             !scene->has_leader && value_map_part(scene->best, BYTES_LITERAL("parts")).size > 0;
         problem(scene, REASON_WITH(&scene->arena, NODE_DOWN, named_text("node", node->name)),
                 "%.*s does not answer at %.*s%s", TEXT(node->name),
-                TEXT(text_of(node->member, "clientAddress")),
+                TEXT(value_member_string(node->member, "clientAddress")),
                 may_be_empty
                     ? "; if it runs with an empty directory, it cannot join without a leader"
                     : "");
@@ -396,10 +392,10 @@ static void node_problems(struct scene *scene, const struct node *node)
     else if (node->is_stalled)
         problem(scene, REASON_WITH(&scene->arena, NODE_STALLED, named_text("node", node->name)),
                 "%.*s accepts no entries from the leader; see that node's log", TEXT(node->name));
-    if (text_of(node->status, "rowsDisputed").size > 0)
+    if (value_member_string(node->status, "rowsDisputed").size > 0)
         problem(scene, REASON_WITH(&scene->arena, DATA_DIFFERS, named_text("node", node->name)),
                 "%.*s has data that differs from another node: %.*s", TEXT(node->name),
-                TEXT(text_of(node->status, "rowsDisputed")));
+                TEXT(value_member_string(node->status, "rowsDisputed")));
     if (maintenance_of(node->status) != MAINTENANCE_OFF)
         maintenance_problem(scene, node);
     else if (flag_of(node->status, "drained"))
@@ -427,10 +423,10 @@ static void part_problems(struct scene *scene, const struct node *node)
     if (value_next(&cursor, &head) != PAWL_OK)
         return;
     while (value_take(&cursor, &part) == PAWL_OK) {
-        const struct bytes state = text_of(part, "state");
-        if (is_text(text_of(part, "name"), REPORT_PART_MAINTENANCE))
+        const struct bytes state = value_member_string(part, "state");
+        if (is_text(value_member_string(part, "name"), REPORT_PART_MAINTENANCE))
             continue;
-        if (is_text(text_of(part, "name"), REPORT_PART_FILE)) {
+        if (is_text(value_member_string(part, "name"), REPORT_PART_FILE)) {
             problem(scene, REASON_WITH(&scene->arena, FILE_DIFFERS, named_text("node", node->name)),
                     "the pawl.yaml of %.*s is not the revision that is in force; give every "
                     "machine the same file, and reload",
@@ -441,16 +437,17 @@ static void part_problems(struct scene *scene, const struct node *node)
         if (is_text(state, "down") || (is_text(state, "not-ready") && scene->has_leader))
             problem(scene,
                     REASON_WITH(&scene->arena, PART_UNAVAILABLE, named_text("node", node->name),
-                                named_text("part", text_of(part, "name"))),
-                    "%.*s on %.*s is %s; see that machine's log", TEXT(text_of(part, "name")),
-                    TEXT(node->name), is_text(state, "down") ? "down" : "not ready");
+                                named_text("part", value_member_string(part, "name"))),
+                    "%.*s on %.*s is %s; see that machine's log",
+                    TEXT(value_member_string(part, "name")), TEXT(node->name),
+                    is_text(state, "down") ? "down" : "not ready");
     }
 }
 
 /* Only a node under pawl serve has parts, and takes its name from the file. */
 static void name_problem(struct scene *scene, const struct node *node)
 {
-    const struct bytes configured = text_of(node->status, "name");
+    const struct bytes configured = value_member_string(node->status, "name");
     if (value_map_part(node->status, BYTES_LITERAL("parts")).size == 0 || configured.size == 0 ||
         bytes_equal(configured, node->name))
         return;
@@ -476,7 +473,7 @@ static void space_problem(struct scene *scene, const struct node *node)
 {
     int64_t days;
     if (value_integer(value_map_part(node->status, BYTES_LITERAL("daysUntilFull")), &days) &&
-        days < SPACE_LOW_DAYS && text_of(node->status, "unfitToLead").size == 0)
+        days < SPACE_LOW_DAYS && value_member_string(node->status, "unfitToLead").size == 0)
         problem(scene,
                 REASON_WITH(&scene->arena, DISK_FILLING, named_text("node", node->name),
                             named_number("days", (uint64_t)days + 1)),
@@ -505,17 +502,17 @@ static void setting_problem(struct scene *scene, const struct node *node)
 /* Only a leader could give this node its vote back. */
 static bool is_vote_lost(const struct node *node)
 {
-    if (text_of(node->status, "stoppedBecause").size > 0)
+    if (value_member_string(node->status, "stoppedBecause").size > 0)
         return true;
-    if (text_of(node->status, "recoveryCause").size > 0)
+    if (value_member_string(node->status, "recoveryCause").size > 0)
         return flag_of(node->status, "needsLeader");
     return flag_of(node->status, "voteWithheld") &&
-           !legacy_has_moved(text_of(node->status, "waitingFor"));
+           !legacy_has_moved(value_member_string(node->status, "waitingFor"));
 }
 
 static bool can_lead(const struct node *node)
 {
-    return !is_vote_lost(node) && text_of(node->status, "quarantinedBecause").size == 0;
+    return !is_vote_lost(node) && value_member_string(node->status, "quarantinedBecause").size == 0;
 }
 
 static bool has_older_log(const struct node *node, const struct node *than)
@@ -563,7 +560,7 @@ static void votes_problem(struct scene *scene, bool of_before)
     const struct node *newest = NULL; /* of the voters that cannot lead */
     for (size_t i = 0; i < scene->node_count; i++) {
         const struct node *node = &scene->nodes[i];
-        if (legacy_is_superseded(text_of(node->status, "stoppedBecause")))
+        if (legacy_is_superseded(value_member_string(node->status, "stoppedBecause")))
             return; /* a recovery would create yet another cluster */
         if (!is_voter_of(node, of_before))
             continue;
@@ -589,7 +586,8 @@ static void votes_problem(struct scene *scene, bool of_before)
                 "no leader can be elected, because %.*s has the most recent log but %s; stop all "
                 "nodes, then recover from an intact node",
                 TEXT(newest->name),
-                is_vote_lost(newest) && text_of(newest->status, "quarantinedBecause").size == 0
+                is_vote_lost(newest) &&
+                        value_member_string(newest->status, "quarantinedBecause").size == 0
                     ? "cannot be the leader"
                     : "a corrupt store");
 }
@@ -602,7 +600,7 @@ static bool is_absent_voter(const struct node *node)
 /* A node that has only moved has all its data. */
 static bool is_set_back(const struct node *node)
 {
-    const struct bytes cause = text_of(node->status, "recoveryCause");
+    const struct bytes cause = value_member_string(node->status, "recoveryCause");
     return node->votes && flag_of(node->status, "voteWithheld") && cause.size > 0 &&
            !is_text(cause, "moved");
 }
@@ -623,7 +621,7 @@ static void leader_problem(struct scene *scene)
     bool is_superseded = false;
     for (const struct node *at = scene->nodes; at < scene->nodes + scene->node_count; at++) {
         voters += at->votes;
-        is_superseded |= legacy_is_superseded(text_of(at->status, "stoppedBecause"));
+        is_superseded |= legacy_is_superseded(value_member_string(at->status, "stoppedBecause"));
         if (is_absent_voter(at)) {
             absent_count++;
             name_append(absent, at);

@@ -118,7 +118,7 @@ static enum pawl_error run_read(struct reading *reading, const char *run)
 static enum pawl_error page_read(struct reading *reading, struct bytes page)
 {
     struct bytes instance;
-    EACH_ELEMENT (instance, member_of(page, "instances")) {
+    EACH_ELEMENT (instance, value_member(page, "instances")) {
         char run[RUN_BYTES];
         if (!reading->may_continue())
             return diag_fail(reading->diag, PAWL_E_CANCELLED, "the part is stopping");
@@ -188,7 +188,7 @@ static enum pawl_error definition_page_read(struct reading *reading, struct byte
 {
     const struct bytes next = value_map_string(page, BYTES_LITERAL("next"));
     struct bytes listed;
-    EACH_ELEMENT (listed, member_of(page, "definitions"))
+    EACH_ELEMENT (listed, value_member(page, "definitions"))
         TRY(definition_read(reading, listed, arena));
 
     *after = arena_copy(arena, next);
@@ -280,7 +280,7 @@ static enum pawl_error feed_read(struct reading *reading, const char *after, str
 
     if (error == PAWL_OK) {
         cursor_take(answer, "next", out->next);
-        out->has_gap = value_kind_of(member_of(value_of(answer), "missingUpTo")) != VALUE_NULL;
+        out->has_gap = value_kind_of(value_member(value_of(answer), "missingUpTo")) != VALUE_NULL;
     }
     pawl_answer_free(answer);
     return error;

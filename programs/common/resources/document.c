@@ -29,7 +29,7 @@ static enum pawl_error excerpt_read(struct document *document, const char *path)
     if (excerpt.data == NULL)
         return PAWL_E_NO_MEMORY;
     const struct bytes places = value_map_binary(excerpt, BYTES_LITERAL("places"));
-    document->root = member_of(excerpt, "value");
+    document->root = value_member(excerpt, "value");
     document->path =
         arena_string(document->arena, value_map_string(excerpt, BYTES_LITERAL("path")));
     document->places.place = (void *)arena_string(document->arena, places); /* for its alignment */
@@ -136,8 +136,9 @@ enum pawl_error document_keys(const struct document *document, struct bytes node
 enum pawl_error document_require(const struct document *document, struct bytes map,
                                  const char *what, const char *key)
 {
-    return member_of(map, key).size > 0 ? PAWL_OK
-                                        : document_fail(document, map, "%s needs '%s'", what, key);
+    return value_member(map, key).size > 0
+               ? PAWL_OK
+               : document_fail(document, map, "%s needs '%s'", what, key);
 }
 
 enum pawl_error document_text(const struct document *document, struct bytes node, const char *what,
@@ -160,7 +161,7 @@ enum pawl_error document_text(const struct document *document, struct bytes node
 enum pawl_error document_member(const struct document *document, struct bytes map, const char *key,
                                 const char **text_out)
 {
-    const struct bytes node = member_of(map, key);
+    const struct bytes node = value_member(map, key);
     return node.size > 0 ? document_text(document, node, key, text_out) : PAWL_OK;
 }
 
@@ -169,6 +170,6 @@ enum pawl_error document_choice(const struct document *document, struct bytes ma
 {
     const char *text = choices[0];
     TRY(document_member(document, map, key, &text));
-    return name_find(document, member_of(map, key), bytes_string(text), "value", key, choices,
+    return name_find(document, value_member(map, key), bytes_string(text), "value", key, choices,
                      index_out);
 }

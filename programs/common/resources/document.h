@@ -36,12 +36,6 @@ MUST_USE enum pawl_error document_fail_check(const struct document *document, st
 /* Resolves a path relative to the document's directory. Returns NULL if there is no memory. */
 const char *document_path(const struct document *document, const char *path);
 
-/* Returns the member of a map, or an empty view. */
-static inline struct bytes member_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 /* Checks that `node` is a map with no keys other than `keys`. `what` names it in errors. */
 MUST_USE enum pawl_error document_keys(const struct document *document, struct bytes node,
                                        const char *what, const char *const *keys);

@@ -64,5 +64,5 @@ void excerpt_write(const struct document *document, struct bytes section,
 
 struct bytes excerpt_value(struct bytes excerpt)
 {
-    return member_of(excerpt, "value");
+    return value_member(excerpt, "value");
 }

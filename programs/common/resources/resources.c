@@ -48,7 +48,7 @@ enum pawl_error resources_add(struct resources *resources, const char *kind)
 {
     const struct document *document = &resources->document;
     struct node_pair pair;
-    const struct bytes named = member_of(document->root, kind);
+    const struct bytes named = value_member(document->root, kind);
     if (named.size == 0)
         return PAWL_OK;
     if (value_kind_of(named) != VALUE_MAP)

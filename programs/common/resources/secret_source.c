@@ -96,7 +96,7 @@ enum pawl_error secret_login_parse(const struct document *document, struct bytes
                                    const char *what, const char **user_out,
                                    struct secret_source *password_out)
 {
-    const struct bytes user = member_of(map, "user"), password = member_of(map, "password");
+    const struct bytes user = value_member(map, "user"), password = value_member(map, "password");
     const char *value;
     if (user.size == 0 && password.size == 0)
         return PAWL_OK;

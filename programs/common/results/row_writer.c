@@ -237,8 +237,9 @@ bool name_is_json_lines(struct bytes name)
 enum pawl_error row_writer_init(struct row_writer *writer, struct bytes options,
                                 struct pawl_diag *diag)
 {
-    const struct bytes columns = member_of(options, "columns"), exact = member_of(options, "exact");
-    const struct bytes delimiter = member_of(options, "delimiter");
+    const struct bytes columns = value_member(options, "columns"),
+                       exact = value_member(options, "exact");
+    const struct bytes delimiter = value_member(options, "delimiter");
     const bool has_columns = value_kind_of(columns) != VALUE_NULL;
     *writer = (struct row_writer){.delimiter = ','};
     writer->is_json_lines = name_is_json_lines(value_map_string(options, BYTES_LITERAL("name")));

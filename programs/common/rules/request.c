@@ -118,14 +118,14 @@ static enum pawl_error arguments_take(struct request *request, struct bytes argu
                                                  "attributes", "event",   "input"};
     /* A start takes its input as a value, and a signal with start as JSON. */
     const bool is_start = request->rule->action == ACTION_START;
-    const struct bytes input = is_start ? member_of(arguments, "input") : bytes_of(NULL, 0);
+    const struct bytes input = is_start ? value_member(arguments, "input") : bytes_of(NULL, 0);
     struct buffer *storage = &request->storage;
     const char *parts[PART_COUNT];
     size_t bounds[PART_COUNT + 1] = {input.size};
     storage->limit = LARGE_BUFFER_BYTES_MAX;
     buffer_append(storage, input.data, input.size);
     for (size_t i = 0; i < PART_TRACE; i++) {
-        const struct bytes value = member_of(arguments, keys[i]);
+        const struct bytes value = value_member(arguments, keys[i]);
         if (value.size > 0 && !(is_start && i == PART_INPUT))
             TRY(part_append(value, keys[i], (enum part)i, storage, diag));
         bounds[i + 1] = storage->size;
@@ -242,8 +242,8 @@ enum pawl_error rule_apply(struct rule_run *run, const struct in_rule *rule,
         TRY(numbers_check_results(arguments, rounded, diag));
     }
     if (traceparent.size == 0)
-        (void)value_string(member_of(run->input->event, "traceparent"), &traceparent);
-    TRY(request_id_derive(run->input, member_of(arguments, "requestId"), request, diag));
+        (void)value_string(value_member(run->input->event, "traceparent"), &traceparent);
+    TRY(request_id_derive(run->input, value_member(arguments, "requestId"), request, diag));
     return arguments_take(request, arguments, traceparent, diag);
 }
 

@@ -63,7 +63,7 @@ static enum pawl_error members_append(const struct reading *reading, struct byte
 {
     const struct document *document = reading->context.document;
     for (; *keys != NULL; keys++) {
-        const struct bytes node = member_of(map, *keys);
+        const struct bytes node = value_member(map, *keys);
         struct bytes text = {0};
         if (node.size == 0)
             continue;
@@ -96,7 +96,7 @@ static enum pawl_error policies_read(const struct document *document, struct byt
                              "'onConflict: queue' reuses the workflow ID; remove 'onReuse'");
 
     /* A start that queues or terminates is meant to follow another run. */
-    if (member_of(node, "workflowId").size == 0 || member_of(node, "onReuse").size > 0 ||
+    if (value_member(node, "workflowId").size == 0 || value_member(node, "onReuse").size > 0 ||
         rule->on_conflict == PAWL_CONFLICT_QUEUE || rule->on_conflict == PAWL_CONFLICT_TERMINATE)
         return PAWL_OK;
     rule->on_reuse = PAWL_REUSE_UNSTATED;
@@ -115,9 +115,9 @@ static enum pawl_error start_read(const struct reading *reading, struct bytes no
                             "onConflict", "onReuse", "requestId")));
     TRY(document_require(document, node, "'start'", "definition"));
     rule->can_start = true;
-    rule->is_definition_fixed = !has_expression(member_of(node, "definition")) &&
-                                !has_expression(member_of(node, "version"));
-    code_append(code, member_of(node, "input").size > 0 ? "{}" : "{input: .}");
+    rule->is_definition_fixed = !has_expression(value_member(node, "definition")) &&
+                                !has_expression(value_member(node, "version"));
+    code_append(code, value_member(node, "input").size > 0 ? "{}" : "{input: .}");
     TRY(members_append(reading, node, NAMES("definition", "version", "workflowId"), true, code));
     TRY(members_append(reading, node, NAMES("input", "attributes"), false, code));
     return policies_read(document, node, rule);
@@ -166,7 +166,7 @@ static enum pawl_error request_id_read(const struct reading *reading, struct byt
                                        struct in_rule *rule, struct buffer *code)
 {
     const struct document *document = reading->context.document;
-    const struct bytes node = member_of(action, "requestId");
+    const struct bytes node = value_member(action, "requestId");
     if (node.size > 0 && !has_expression(node))
         return document_fail(document, node,
                              "'requestId' needs an expression, such as ${ .id }; otherwise only "
@@ -190,8 +190,8 @@ static enum pawl_error signal_start_read(const struct reading *reading, struct b
                       NAMES("definition", "version", "input")));
     TRY(document_require(document, node, "the 'start' of a signal", "definition"));
     rule->can_start = true;
-    rule->is_definition_fixed = !has_expression(member_of(node, "definition")) &&
-                                !has_expression(member_of(node, "version"));
+    rule->is_definition_fixed = !has_expression(value_member(node, "definition")) &&
+                                !has_expression(value_member(node, "version"));
     TRY(members_append(reading, node, NAMES("definition", "version"), true, code));
     return members_append(reading, node, NAMES("input"), false, code);
 }
@@ -209,18 +209,18 @@ static enum pawl_error event_read(const struct reading *reading, struct bytes no
                             : can_wait ? "wait"
                                        : "start",
                             can_wait ? "start" : NULL)));
-    const struct bytes start = member_of(node, "start");
-    if (start.size > 0 && member_of(node, "wait").size > 0)
+    const struct bytes start = value_member(node, "start");
+    if (start.size > 0 && value_member(node, "wait").size > 0)
         return document_fail(document, start, "a signal with 'start' has no 'wait'; remove one");
     if (is_signal) {
         TRY(document_require(document, node, "'signal'", "workflowId"));
-        TRY(wait_read(document, member_of(node, "wait"), &rule->wait_ms));
+        TRY(wait_read(document, value_member(node, "wait"), &rule->wait_ms));
     }
-    TRY(ttl_read(document, member_of(node, "ttl"), &rule->ttl_ms));
+    TRY(ttl_read(document, value_member(node, "ttl"), &rule->ttl_ms));
     code_append(code, "{event: ((");
     code_append(code, reading->source->event_defaults);
     code_append(code, " + $event + (if $event.data_base64 then {} else {data: .} end)");
-    if (member_of(node, "data").size > 0)
+    if (value_member(node, "data").size > 0)
         code_append(code, " | del(.data_base64, .datacontenttype)");
     code_append(code, ")");
     TRY(members_append(reading, node, NAMES("type", "source", "id", "subject"), true, code));
@@ -250,10 +250,10 @@ static enum pawl_error action_read(const struct reading *reading, struct bytes e
     static const char *const keys[] = {
         [ACTION_START] = "start", [ACTION_SIGNAL] = "signal", [ACTION_EVENT] = "event"};
     struct buffer code = {0};
-    rule->is_reply = member_of(entry, "reply").size > 0;
+    rule->is_reply = value_member(entry, "reply").size > 0;
     unsigned count = rule->is_reply;
     for (unsigned i = 0; i < sizeof keys / sizeof *keys; i++) {
-        if (member_of(entry, keys[i]).size == 0)
+        if (value_member(entry, keys[i]).size == 0)
             continue;
         rule->action = (enum rule_action)i;
         count++;
@@ -262,7 +262,7 @@ static enum pawl_error action_read(const struct reading *reading, struct bytes e
         return document_fail(document, entry,
                              "a rule needs exactly one of 'start', 'signal' and 'event'%s",
                              reading->source->can_reply ? ", or a 'reply' instead" : "");
-    const struct bytes node = member_of(entry, rule->is_reply ? "reply" : keys[rule->action]);
+    const struct bytes node = value_member(entry, rule->is_reply ? "reply" : keys[rule->action]);
     enum pawl_error error = rule->is_reply                 ? reply_read(reading, node, &code)
                             : rule->action == ACTION_START ? start_read(reading, node, rule, &code)
                                                            : event_read(reading, node, rule, &code);
@@ -397,9 +397,9 @@ enum pawl_error rule_read(const struct rule_source *source, const struct documen
     if (reading.context.program == NULL)
         return PAWL_E_NO_MEMORY;
     *rule_out = (struct in_rule){0};
-    TRY(condition_read(&reading, member_of(entry, "if"), rule_out));
+    TRY(condition_read(&reading, value_member(entry, "if"), rule_out));
     TRY(action_read(&reading, entry, rule_out));
-    TRY(acknowledge_read(document, member_of(entry, "acknowledge"), rule_out));
-    TRY(split_read(&reading, member_of(entry, "split"), rule_out));
-    return await_read(document, member_of(entry, "await"), rule_out);
+    TRY(acknowledge_read(document, value_member(entry, "acknowledge"), rule_out));
+    TRY(split_read(&reading, value_member(entry, "split"), rule_out));
+    return await_read(document, value_member(entry, "await"), rule_out);
 }

@@ -25,8 +25,8 @@ struct reader {
 
 static bool is_secret(struct bytes node)
 {
-    return node_pairs_of(node).left == 1u + (member_of(node, "public").size > 0) &&
-           (member_of(node, "env").size > 0 || member_of(node, "file").size > 0);
+    return node_pairs_of(node).left == 1u + (value_member(node, "public").size > 0) &&
+           (value_member(node, "env").size > 0 || value_member(node, "file").size > 0);
 }
 
 static enum pawl_error source_read(const struct reader *reader, struct bytes node,
@@ -38,7 +38,7 @@ static enum pawl_error source_read(const struct reader *reader, struct bytes nod
         return document_fail(reader->document, node,
                              "'%.*s' must be { file: PATH } or { env: NAME }", TEXT_OF(name));
 
-    const struct bytes declared = member_of(node, "public");
+    const struct bytes declared = value_member(node, "public");
     TRY(document_keys(reader->document, node, "a secret", NAMES("file", "env", "public")));
     if (declared.size > 0 && !value_boolean(declared, &secret.is_public))
         return document_fail(reader->document, declared, "'public' must be true or false");
@@ -81,11 +81,12 @@ static enum pawl_error members_read(const struct reader *reader, struct bytes ma
     const char *value;
 
     for (; *texts != NULL; texts++)
-        if (member_of(map, *texts).size > 0)
-            TRY(text_or_secret_read(reader, member_of(map, *texts), bytes_string(*texts), &value));
+        if (value_member(map, *texts).size > 0)
+            TRY(text_or_secret_read(reader, value_member(map, *texts), bytes_string(*texts),
+                                    &value));
     for (; *secrets != NULL; secrets++)
-        if (member_of(map, *secrets).size > 0)
-            TRY(secret_read(reader, member_of(map, *secrets), bytes_string(*secrets), &value));
+        if (value_member(map, *secrets).size > 0)
+            TRY(secret_read(reader, value_member(map, *secrets), bytes_string(*secrets), &value));
     return PAWL_OK;
 }
 
@@ -101,9 +102,9 @@ static enum pawl_error header_name_read(const struct reader *reader, struct byte
                                         const char *key, const char **name_out)
 {
     TRY(document_member(reader->document, map, key, name_out));
-    if (member_of(map, key).size == 0 || is_token(bytes_string(*name_out)))
+    if (value_member(map, key).size == 0 || is_token(bytes_string(*name_out)))
         return PAWL_OK;
-    return document_fail(reader->document, member_of(map, key),
+    return document_fail(reader->document, value_member(map, key),
                          "'%s' must be a name, without spaces or punctuation", key);
 }
 
@@ -169,7 +170,7 @@ static enum pawl_error header_read(const struct reader *reader, const struct nod
 
 static enum pawl_error map_check(const struct reader *reader, struct bytes map, const char *key)
 {
-    const struct bytes node = member_of(map, key);
+    const struct bytes node = value_member(map, key);
 
     if (node.size == 0 || value_kind_of(node) == VALUE_MAP)
         return PAWL_OK;
@@ -183,9 +184,9 @@ static enum pawl_error additions_read(const struct reader *reader, struct bytes 
     TRY(map_check(reader, settings, "headers"));
     TRY(map_check(reader, settings, "query"));
 
-    EACH_PAIR (pair, member_of(settings, "headers"))
+    EACH_PAIR (pair, value_member(settings, "headers"))
         TRY(header_read(reader, &pair));
-    EACH_PAIR (pair, member_of(settings, "query"))
+    EACH_PAIR (pair, value_member(settings, "query"))
         TRY(text_or_secret_read(reader, pair.value, pair.key, &value));
     return PAWL_OK;
 }
@@ -201,12 +202,12 @@ static enum pawl_error oauth_read(const struct reader *reader, struct bytes map)
                       NAMES("tokenUrl", "clientId", "clientSecret", "clientAuthentication",
                             "refreshToken", "scope", "audience")));
     TRY(all_require(reader, map, "'oauth'", NAMES("tokenUrl", "clientId")));
-    if (member_of(map, "refreshToken").size == 0)
+    if (value_member(map, "refreshToken").size == 0)
         TRY(document_require(document, map, "'oauth'", "clientSecret"));
 
-    TRY(text_or_secret_read(reader, member_of(map, "tokenUrl"), KEY("tokenUrl"), &url));
+    TRY(text_or_secret_read(reader, value_member(map, "tokenUrl"), KEY("tokenUrl"), &url));
     if (!is_http_url(document->arena, url))
-        return document_fail(document, member_of(map, "tokenUrl"),
+        return document_fail(document, value_member(map, "tokenUrl"),
                              "'tokenUrl' must be like https://HOST/token");
 
     TRY(document_choice(document, map, "clientAuthentication", NAMES("post", "basic"), &method));
@@ -248,22 +249,22 @@ static enum pawl_error token_path_check(const struct reader *reader, struct byte
 static enum pawl_error session_read(const struct reader *reader, struct bytes map)
 {
     const struct document *document = reader->document;
-    const struct bytes token = member_of(map, "token");
+    const struct bytes token = value_member(map, "token");
     const char *path = "", *name;
     TRY(document_keys(document, map, "'login'",
                       NAMES("post", "body", "form", "token", "header", "cookie")));
     TRY(document_require(document, map, "'login'", "post"));
-    TRY(text_or_secret_read(reader, member_of(map, "post"), KEY("post"), &path));
+    TRY(text_or_secret_read(reader, value_member(map, "post"), KEY("post"), &path));
     if (path[0] != '/' && !is_http_url(document->arena, path))
-        return document_fail(document, member_of(map, "post"),
+        return document_fail(document, value_member(map, "post"),
                              "'post' must be a path under 'url', such as /login, or a URL");
 
-    if ((member_of(map, "body").size > 0) == (member_of(map, "form").size > 0))
+    if ((value_member(map, "body").size > 0) == (value_member(map, "form").size > 0))
         return document_fail(document, map, "'login' needs either 'body' or 'form'");
-    if ((token.size > 0) == (member_of(map, "cookie").size > 0))
+    if ((token.size > 0) == (value_member(map, "cookie").size > 0))
         return document_fail(document, map, "'login' needs either 'token' or 'cookie'");
-    if (token.size == 0 && member_of(map, "header").size > 0)
-        return document_fail(document, member_of(map, "header"), "'header' needs 'token'");
+    if (token.size == 0 && value_member(map, "header").size > 0)
+        return document_fail(document, value_member(map, "header"), "'header' needs 'token'");
 
     if (token.size > 0)
         TRY(token_path_check(reader, token));
@@ -271,15 +272,15 @@ static enum pawl_error session_read(const struct reader *reader, struct bytes ma
     TRY(header_name_read(reader, map, "cookie", &name));
     TRY(map_check(reader, map, "body"));
     TRY(map_check(reader, map, "form"));
-    TRY(body_read(reader, member_of(map, "body")));
-    return body_read(reader, member_of(map, "form"));
+    TRY(body_read(reader, value_member(map, "body")));
+    return body_read(reader, value_member(map, "form"));
 }
 
 static enum pawl_error service_account_check(const struct reader *reader, struct bytes settings)
 {
     const struct document *document = reader->document;
-    const struct bytes node = member_of(settings, "serviceAccount");
-    const struct bytes scopes = member_of(settings, "scopes");
+    const struct bytes node = value_member(settings, "serviceAccount");
+    const struct bytes scopes = value_member(settings, "scopes");
     struct service_account account;
     struct pawl_diag diag = {0};
     struct bytes scope;
@@ -321,7 +322,7 @@ static enum pawl_error login_choose(const struct reader *reader, struct bytes se
     struct api *api = reader->api;
 
     for (enum api_login kind = API_LOGIN_KEY; kind <= API_LOGIN_AWS; kind++) {
-        if (member_of(settings, keys[kind]).size == 0)
+        if (value_member(settings, keys[kind]).size == 0)
             continue;
         if (api->login_kind != API_LOGIN_NONE)
             return document_fail(reader->document, node_key(settings, keys[kind]),
@@ -330,8 +331,8 @@ static enum pawl_error login_choose(const struct reader *reader, struct bytes se
     }
 
     for (size_t i = 0; i < sizeof companions / sizeof companions[0]; i++)
-        if (member_of(settings, companions[i][0]).size > 0 &&
-            member_of(settings, companions[i][1]).size == 0)
+        if (value_member(settings, companions[i][0]).size > 0 &&
+            value_member(settings, companions[i][1]).size == 0)
             return document_fail(reader->document, node_key(settings, companions[i][0]),
                                  "'%s' needs '%s'", companions[i][0], companions[i][1]);
     return PAWL_OK;
@@ -343,13 +344,13 @@ static enum pawl_error login_read(const struct reader *reader, struct bytes sett
 
     switch (reader->api->login_kind) {
     case API_LOGIN_OAUTH:
-        return oauth_read(reader, member_of(settings, "oauth"));
+        return oauth_read(reader, value_member(settings, "oauth"));
     case API_LOGIN_SESSION:
-        return session_read(reader, member_of(settings, "login"));
+        return session_read(reader, value_member(settings, "login"));
     case API_LOGIN_SERVICE_ACCOUNT:
         return service_account_check(reader, settings);
     case API_LOGIN_AWS:
-        return aws_read(reader, member_of(settings, "aws"));
+        return aws_read(reader, value_member(settings, "aws"));
     case API_LOGIN_NONE:
     case API_LOGIN_KEY:
     case API_LOGIN_PASSWORD:
@@ -397,7 +398,7 @@ static enum pawl_error description_read(const struct reader *reader, struct byte
         return document_fail(document, node, "%s", diag.text);
     }
 
-    if (value_kind_of(member_of(reader->api->description, "paths")) != VALUE_MAP)
+    if (value_kind_of(value_member(reader->api->description, "paths")) != VALUE_MAP)
         return document_fail(document, node, "%s is not an OpenAPI document: it has no 'paths'",
                              path);
     return PAWL_OK;
@@ -469,12 +470,12 @@ static enum pawl_error classify_read(const struct reader *reader, struct bytes s
 {
     static const struct expression_names no_names = {0};
     const struct document *document = reader->document;
-    const struct bytes node = member_of(settings, "classify");
+    const struct bytes node = value_member(settings, "classify");
     const struct expression *expression;
     struct pawl_diag diag = {0};
     if (node.size == 0)
         return PAWL_OK;
-    if (member_of(settings, "errorIf").size > 0)
+    if (value_member(settings, "errorIf").size > 0)
         return document_fail(document, node_key(settings, "errorIf"),
                              "set either 'classify' or 'errorIf'");
 
@@ -503,16 +504,16 @@ enum pawl_error api_read(const struct document *document, const struct resource 
                             "serviceAccount", "scopes", "subject", "aws")));
     TRY(document_require(document, settings, resource->type, "url"));
 
-    TRY(url_read(&reader, member_of(settings, "url")));
+    TRY(url_read(&reader, value_member(settings, "url")));
     TRY(header_name_read(&reader, settings, "idempotency", &api_out->key_header));
     TRY(login_read(&reader, settings));
     TRY(additions_read(&reader, settings));
 
-    const struct bytes description = member_of(settings, "openapi");
+    const struct bytes description = value_member(settings, "openapi");
     if (description.size > 0)
         TRY(description_read(&reader, description));
     TRY(classify_read(&reader, settings));
-    return error_condition_read(&reader, member_of(settings, "errorIf"));
+    return error_condition_read(&reader, value_member(settings, "errorIf"));
 }
 
 struct filling {

@@ -39,7 +39,7 @@ static bool is_private(struct bytes setting)
 
 static bool is_secret(const struct api *api, const char *map, struct bytes name)
 {
-    return is_private(value_map_part(member_of(api->settings, map), name));
+    return is_private(value_map_part(value_member(api->settings, map), name));
 }
 
 static enum pawl_error headers_add(struct call *call, struct credentials *credentials,
@@ -47,7 +47,7 @@ static enum pawl_error headers_add(struct call *call, struct credentials *creden
 {
     struct node_pair pair;
 
-    EACH_PAIR (pair, member_of(credentials->settings, "headers")) {
+    EACH_PAIR (pair, value_member(credentials->settings, "headers")) {
         if (is_secret(credentials->api, "headers", pair.key))
             TRY(carry(call, text_of(pair.value)));
         TRY(request_header(call, request, pair.key, text_of(pair.value), true));
@@ -60,11 +60,11 @@ static enum pawl_error query_add(struct call *call, struct credentials *credenti
 {
     struct buffer pairs = {0};
     struct node_pair pair;
-    EACH_PAIR (pair, member_of(credentials->settings, "query"))
+    EACH_PAIR (pair, value_member(credentials->settings, "query"))
         if (is_secret(credentials->api, "query", pair.key))
             TRY(carry(call, text_of(pair.value)));
 
-    EACH_PAIR (pair, member_of(credentials->settings, "query"))
+    EACH_PAIR (pair, value_member(credentials->settings, "query"))
         url_pair_append(pair.key, text_of(pair.value), &pairs);
     const struct bytes query = arena_take(&call->arena, &pairs);
     request->uri = url_with_query(&call->arena, bytes_string(request->uri), query);
@@ -74,11 +74,11 @@ static enum pawl_error query_add(struct call *call, struct credentials *credenti
 /* Returns the name of the header that carries the login, or an empty view. */
 static struct bytes login_header_of(const struct api *api)
 {
-    const struct bytes login = member_of(api->settings, "login");
+    const struct bytes login = value_member(api->settings, "login");
 
-    if (member_of(login, "cookie").size > 0)
+    if (value_member(login, "cookie").size > 0)
         return KEY("Cookie");
-    if (member_of(login, "header").size > 0)
+    if (value_member(login, "header").size > 0)
         return value_map_string(login, KEY("header"));
     return api->login_kind != API_LOGIN_NONE ? KEY("Authorization") : bytes_of(NULL, 0);
 }
@@ -86,7 +86,7 @@ static struct bytes login_header_of(const struct api *api)
 static enum pawl_error token_add(struct call *call, struct credentials *credentials,
                                  struct request *request, struct bytes token)
 {
-    const struct bytes login = member_of(credentials->settings, "login");
+    const struct bytes login = value_member(credentials->settings, "login");
     const struct bytes cookie = value_map_string(login, KEY("cookie"));
     struct buffer text = {0};
     TRY(carry(call, token));
@@ -94,7 +94,7 @@ static enum pawl_error token_add(struct call *call, struct credentials *credenti
     if (cookie.size > 0) {
         buffer_append(&text, cookie.data, cookie.size);
         buffer_append(&text, "=", 1);
-    } else if (member_of(login, "header").size == 0) {
+    } else if (value_member(login, "header").size == 0) {
         buffer_append(&text, "Bearer ", strlen("Bearer "));
     }
     buffer_append(&text, token.data, token.size);
@@ -164,7 +164,7 @@ static enum pawl_error signature_add(struct call *call, struct bytes aws, struct
 static enum pawl_error credentials_add(struct call *call, struct request *request, void *self)
 {
     struct credentials *credentials = self;
-    const struct bytes settings = credentials->settings, aws = member_of(settings, "aws");
+    const struct bytes settings = credentials->settings, aws = value_member(settings, "aws");
     struct access_token token = {0};
     TRY(headers_add(call, credentials, request));
     TRY(query_add(call, credentials, request));
@@ -227,7 +227,7 @@ enum pawl_error credentials_read(struct call *call, const struct api *api,
     TRY(error);
 
     /* The URL is read only at the start, and is used without its final slash. */
-    const bool is_url_secret = is_private(member_of(api->settings, "url"));
+    const bool is_url_secret = is_private(value_member(api->settings, "url"));
     return is_url_secret ? url_mask(call, credentials_out) : PAWL_OK;
 }
 
@@ -253,7 +253,7 @@ enum pawl_error credentials_check(struct call *call, const struct credentials *c
     /* Another site at the same address would get the login. */
     TRY(header_forbid(call, api, request, KEY("Host")));
     TRY(header_forbid(call, api, request, login_header_of(api)));
-    EACH_PAIR (pair, member_of(api->settings, "headers"))
+    EACH_PAIR (pair, value_member(api->settings, "headers"))
         if (is_secret(api, "headers", pair.key))
             TRY(header_forbid(call, api, request, pair.key));
     return PAWL_OK;

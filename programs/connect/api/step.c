@@ -18,7 +18,7 @@ enum { OPERATION_MS = 60 * 60 * 1000, REPORT_MS = 1000 };
 
 static bool has_argument(const struct call *call, const char *name)
 {
-    return value_kind_of(member_of(call->arguments, name)) != VALUE_NULL;
+    return value_kind_of(value_member(call->arguments, name)) != VALUE_NULL;
 }
 
 static bool is_listed(struct bytes text, const char *const *words)
@@ -52,7 +52,7 @@ static enum pawl_error names_check(struct call *call)
 static enum pawl_error kind_check(struct call *call, const char *name, enum value_kind kind,
                                   const char *what)
 {
-    if (!has_argument(call, name) || value_kind_of(member_of(call->arguments, name)) == kind)
+    if (!has_argument(call, name) || value_kind_of(value_member(call->arguments, name)) == kind)
         return PAWL_OK;
     return call_refuse(call, "configuration", "'%s' must be %s", name, what);
 }
@@ -65,7 +65,7 @@ static enum pawl_error arguments_check(struct call *call)
                            "the call needs 'method' and 'path', or an 'operation'");
 
     /* A path from a field that is missing must not select the service's root. */
-    const struct bytes path = member_of(call->arguments, "path");
+    const struct bytes path = value_member(call->arguments, "path");
     if (path.size > 0 && value_kind_of(path) != VALUE_STRING)
         return call_refuse(call, "configuration", "'path' must be a string");
     TRY(kind_check(call, "operation", VALUE_STRING, "a string"));
@@ -143,7 +143,7 @@ static enum pawl_error path_request(struct call *call, const struct api *api,
 
     if (!has_argument(call, "body"))
         return PAWL_OK;
-    return body_set(call, request, member_of(call->arguments, "body"), bytes_of(NULL, 0));
+    return body_set(call, request, value_member(call->arguments, "body"), bytes_of(NULL, 0));
 }
 
 /* ---- an operation ---- */
@@ -200,8 +200,8 @@ static enum pawl_error operation_request(struct call *call, const struct api *ap
                            api->type);
 
     TRY(operation_get(call, api, &operation));
-    return binding_extend(call, operation, member_of(call->arguments, "parameters"),
-                          member_of(call->arguments, "body"), request);
+    return binding_extend(call, operation, value_member(call->arguments, "parameters"),
+                          value_member(call->arguments, "body"), request);
 }
 
 /* ---- the step ---- */
@@ -213,7 +213,7 @@ static enum pawl_error content_type_add(struct call *call, const struct credenti
     struct node_pair pair;
     struct bytes type;
 
-    EACH_PAIR (pair, member_of(credentials->settings, "headers"))
+    EACH_PAIR (pair, value_member(credentials->settings, "headers"))
         if (pair.key.size == strlen("content-type") &&
             strncasecmp((const char *)pair.key.data, "content-type", pair.key.size) == 0 &&
             value_string(pair.value, &type))

@@ -110,7 +110,7 @@ static enum pawl_error service_account_ask(struct call *call, struct bytes setti
                              &account, &diag) != PAWL_OK)
         return call_fail(call, "configuration", "%s; no request was sent", diag.text);
 
-    const enum pawl_error error = service_account_sign(&account, member_of(settings, "scopes"),
+    const enum pawl_error error = service_account_sign(&account, value_member(settings, "scopes"),
                                                        value_map_string(settings, KEY("subject")),
                                                        clock_wall_us() / 1000000, &signed_text);
     const struct bytes assertion = arena_take(&call->arena, &signed_text);
@@ -170,7 +170,7 @@ static struct bytes token_select(struct call *call, struct bytes path, struct by
 static enum pawl_error session_ask(struct call *call, const struct api *api, struct bytes settings,
                                    struct grant *grant)
 {
-    const struct bytes login = member_of(settings, "login"), form = member_of(login, "form");
+    const struct bytes login = value_member(settings, "login"), form = value_member(login, "form");
     const struct bytes post = value_map_string(login, KEY("post"));
     const struct bytes cookie = value_map_string(login, KEY("cookie"));
     const bool is_path = bytes_have_prefix(post, KEY("/"));
@@ -185,13 +185,13 @@ static enum pawl_error session_ask(struct call *call, const struct api *api, str
         return PAWL_E_NO_MEMORY;
 
     TRY(request_uri(call, &request, uri, bytes_of(NULL, 0)));
-    EACH_PAIR (pair, is_path ? member_of(settings, "headers") : value_empty_map) {
+    EACH_PAIR (pair, is_path ? value_member(settings, "headers") : value_empty_map) {
         struct bytes value = {0};
         (void)value_string(pair.value, &value);
         TRY(request_header(call, &request, pair.key, value, true));
     }
-    TRY(login_post(call, &request, form.size > 0 ? form : member_of(login, "body"), form.size > 0,
-                   &answer, grant));
+    TRY(login_post(call, &request, form.size > 0 ? form : value_member(login, "body"),
+                   form.size > 0, &answer, grant));
 
     grant->token = cookie.size > 0
                        ? cookie_find(answer_header(&answer, "Set-Cookie"), cookie)
@@ -247,7 +247,7 @@ static enum pawl_error oauth_login(struct call *call, const struct api *api, str
     TRY(kept_lock(call, settings, &lock));
 
     const enum pawl_error error = login_admit(api->login, call)
-                                      ? oauth_ask(call, member_of(settings, "oauth"), token_out)
+                                      ? oauth_ask(call, value_member(settings, "oauth"), token_out)
                                       : PAWL_E_NOT_READY;
     /* GitHub and Slack reject a secret with status 200. */
     if (error == PAWL_E_EXPRESSION && call->problem.status == 0 &&
@@ -305,7 +305,7 @@ void api_login_init(struct api *api, struct login *login)
                              api->login_kind == API_LOGIN_SESSION ||
                              api->login_kind == API_LOGIN_SERVICE_ACCOUNT;
 
-    if (member_of(member_of(api->settings, "oauth"), "refreshToken").size > 0)
+    if (value_member(value_member(api->settings, "oauth"), "refreshToken").size > 0)
         shared_login_check_cluster(api->type);
 
     api->login = login;

@@ -19,10 +19,10 @@ static enum pawl_error page_survey(struct join *join, struct bytes page)
     struct bytes item, name;
 
     /* A CSV file has columns even without rows. */
-    EACH_ELEMENT (item, member_of(page, "columns"))
+    EACH_ELEMENT (item, value_member(page, "columns"))
         if (value_string(item, &name))
             TRY(row_writer_declare(&join->file.rows, name, &join->diag));
-    EACH_ELEMENT (item, member_of(page, "rows"))
+    EACH_ELEMENT (item, value_member(page, "rows"))
         TRY(row_writer_survey(&join->file.rows, item, &join->diag));
     return PAWL_OK;
 }
@@ -31,7 +31,7 @@ static enum pawl_error page_write(struct join *join, struct bytes page)
 {
     struct bytes row;
 
-    EACH_ELEMENT (row, member_of(page, "rows"))
+    EACH_ELEMENT (row, value_member(page, "rows"))
         TRY(row_file_add(&join->file, row, &join->diag));
     return PAWL_OK;
 }
@@ -48,7 +48,7 @@ static enum pawl_error file_visit(struct join *join, struct bytes value, page_vi
         TRY(visit(join, buffer_bytes(&join->page)));
 
         buffer_reset(&join->cursor);
-        pack_value(&join->cursor, member_of(buffer_bytes(&join->page), "after"));
+        pack_value(&join->cursor, value_member(buffer_bytes(&join->page), "after"));
         if (join->cursor.is_failed)
             return PAWL_E_NO_MEMORY;
         request.after = buffer_bytes(&join->cursor);
@@ -58,7 +58,7 @@ static enum pawl_error file_visit(struct join *join, struct bytes value, page_vi
 
 static enum pawl_error files_visit(struct join *join, page_visit visit)
 {
-    const struct bytes from = member_of(join->call->arguments, "from");
+    const struct bytes from = value_member(join->call->arguments, "from");
     struct bytes item;
     if (value_kind_of(from) != VALUE_ARRAY)
         return file_visit(join, from, visit);
@@ -86,7 +86,7 @@ static enum pawl_error files_join(struct join *join, struct buffer *output)
 enum pawl_error join_run(struct call *call, struct buffer *output)
 {
     struct join join = {.call = call};
-    if (value_kind_of(member_of(call->arguments, "name")) != VALUE_STRING)
+    if (value_kind_of(value_member(call->arguments, "name")) != VALUE_STRING)
         return call_refuse(call, "configuration", "'name' must be a string");
 
     const enum pawl_error error = files_join(&join, output);

@@ -21,7 +21,7 @@ enum {
 
 static bool is_given(const struct call *call, const char *name)
 {
-    return value_kind_of(member_of(call->arguments, name)) != VALUE_NULL;
+    return value_kind_of(value_member(call->arguments, name)) != VALUE_NULL;
 }
 
 static bool format_is(const struct call *call, const char *name)
@@ -47,13 +47,14 @@ static enum pawl_error encoding_read(struct call *call, struct page_request *req
 
 static enum pawl_error options_read(struct call *call, struct page_request *request)
 {
-    const struct bytes header = member_of(call->arguments, "header");
+    const struct bytes header = value_member(call->arguments, "header");
     struct pawl_diag diag = {0};
     int64_t limit = ROWS_DEFAULT;
     bool has_header = true;
 
-    if (is_given(call, "limit") && (!value_integer(member_of(call->arguments, "limit"), &limit) ||
-                                    limit < 1 || limit > PAGE_ROWS_MAX))
+    if (is_given(call, "limit") &&
+        (!value_integer(value_member(call->arguments, "limit"), &limit) || limit < 1 ||
+         limit > PAGE_ROWS_MAX))
         return call_refuse(call, "configuration", "'limit' must be a number from 1 to %d",
                            PAGE_ROWS_MAX);
     request->rows_max = (uint32_t)limit;
@@ -68,7 +69,7 @@ static enum pawl_error options_read(struct call *call, struct page_request *requ
                            "'header' must be the name of the first column, the number of a "
                            "line from 1, or false");
 
-    if (csv_delimiter_read(member_of(call->arguments, "delimiter"), &request->wishes.delimiter,
+    if (csv_delimiter_read(value_member(call->arguments, "delimiter"), &request->wishes.delimiter,
                            &diag) != PAWL_OK)
         return call_refuse(call, "configuration", "%s", diag.text);
     return encoding_read(call, request);
@@ -77,9 +78,9 @@ static enum pawl_error options_read(struct call *call, struct page_request *requ
 enum pawl_error file_rows_run(struct call *call, struct buffer *output)
 {
     const struct upload *upload;
-    struct page_request request = {.after = member_of(call->arguments, "after")};
+    struct page_request request = {.after = value_member(call->arguments, "after")};
     TRY(options_read(call, &request));
-    TRY(upload_read(call, member_of(call->arguments, "file"), "'file'", &upload));
+    TRY(upload_read(call, value_member(call->arguments, "file"), "'file'", &upload));
     return pages_next(call, upload, request, output);
 }
 
@@ -167,7 +168,7 @@ enum pawl_error file_read_run(struct call *call, struct buffer *output)
         return call_refuse(call, "configuration", "'store' needs the 'format' xml or json");
     TRY(stored_list_check(call));
 
-    TRY(upload_read(call, member_of(call->arguments, "file"), "'file'", &upload));
+    TRY(upload_read(call, value_member(call->arguments, "file"), "'file'", &upload));
     if (upload->file.size > DOCUMENT_BYTES_MAX)
         return call_refuse(call, "validation",
                            "%s is larger than %d MiB; read it with pawl.file.rows or a script",
@@ -189,7 +190,7 @@ enum pawl_error file_write_run(struct call *call, struct buffer *output)
     const struct upload *upload;
     struct file_reference reference;
     struct pawl_diag diag = {0};
-    if (member_of(call->arguments, "from").size > 0)
+    if (value_member(call->arguments, "from").size > 0)
         return join_run(call, output);
 
     TRY(upload_read(call, call->arguments, "'with'", &upload));

@@ -26,13 +26,13 @@ static enum pawl_error url_check(const struct document *document, struct bytes n
 static enum pawl_error tls_read(const struct document *document, struct bytes map,
                                 struct mail_account *account)
 {
-    const struct bytes node = member_of(map, "tls");
+    const struct bytes node = value_member(map, "tls");
     account->has_tls = true;
     if (node.size > 0 && !value_boolean(node, &account->has_tls))
         return document_fail(document, node, "'tls' must be true or false");
     if (!account->has_tls && strncasecmp(account->url, "smtps:", 6) == 0)
         return document_fail(document, node, "'tls: false' needs a 'url' with smtp://");
-    if (!account->has_tls && member_of(map, "user").size > 0)
+    if (!account->has_tls && value_member(map, "user").size > 0)
         return document_fail(document, node,
                              "'tls: false' would expose the login; remove one of them");
     return PAWL_OK;
@@ -42,12 +42,12 @@ static enum pawl_error oauth_read(const struct document *document, struct bytes 
                                   struct mail_account *account)
 {
     const char *const *keys = NAMES("tokenUrl", "clientId", "clientSecret", "scope");
-    const struct bytes node = member_of(map, "oauth"), url = member_of(node, "tokenUrl");
+    const struct bytes node = value_member(map, "oauth"), url = value_member(node, "tokenUrl");
     const char *secret;
-    if (member_of(map, "password").size > 0)
+    if (value_member(map, "password").size > 0)
         return document_fail(document, node, "set either 'password' or 'oauth'");
     TRY(document_require(document, map, "a resource with 'oauth'", "user"));
-    TRY(secret_user_parse(document, member_of(map, "user"), &account->user));
+    TRY(secret_user_parse(document, value_member(map, "user"), &account->user));
     TRY(document_keys(document, node, "'oauth'", keys));
     for (; *keys != NULL; keys++)
         TRY(document_require(document, node, "'oauth'", *keys));
@@ -57,7 +57,7 @@ static enum pawl_error oauth_read(const struct document *document, struct bytes 
         return document_fail(document, url, "'tokenUrl' must be like https://HOST/token");
     TRY(document_member(document, node, "clientId", &account->oauth.client_id));
     TRY(document_member(document, node, "scope", &account->oauth.scope));
-    return secret_source_parse(document, member_of(node, "clientSecret"), "'clientSecret'",
+    return secret_source_parse(document, value_member(node, "clientSecret"), "'clientSecret'",
                                &account->password, &secret);
 }
 
@@ -72,13 +72,13 @@ enum pawl_error mail_account_read(const struct document *document, const struct 
     TRY(document_require(document, node, resource->type, "url"));
     TRY(document_require(document, node, resource->type, "from"));
     TRY(document_member(document, node, "url", &account_out->url));
-    TRY(url_check(document, member_of(node, "url"), account_out->url));
+    TRY(url_check(document, value_member(node, "url"), account_out->url));
     TRY(document_member(document, node, "from", &from));
     const char *problem = mailbox_parse(bytes_string(from), document->arena, &account_out->from);
     if (problem != NULL)
-        return document_fail(document, member_of(node, "from"), "'from' %s", problem);
+        return document_fail(document, value_member(node, "from"), "'from' %s", problem);
     TRY(tls_read(document, node, account_out));
-    if (member_of(node, "oauth").size > 0)
+    if (value_member(node, "oauth").size > 0)
         return oauth_read(document, node, account_out);
     return secret_login_parse(document, node, resource->type, &account_out->user,
                               &account_out->password);

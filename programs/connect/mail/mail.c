@@ -88,7 +88,7 @@ static bool is_absent(struct bytes value)
 static enum pawl_error recipients_read(struct call *call, const char *key, struct mailboxes *list,
                                        struct omissions *omitted)
 {
-    struct bytes value = member_of(call->arguments, key);
+    struct bytes value = value_member(call->arguments, key);
     if (is_absent(value))
         return PAWL_OK;
     if (value_kind_of(value) != VALUE_ARRAY)
@@ -100,7 +100,7 @@ static enum pawl_error recipients_read(struct call *call, const char *key, struc
 
 static enum pawl_error string_read(struct call *call, const char *key, struct bytes *text_out)
 {
-    const struct bytes value = member_of(call->arguments, key);
+    const struct bytes value = value_member(call->arguments, key);
     return is_absent(value) || value_string(value, text_out)
                ? PAWL_OK
                : call_refuse(call, "configuration", "'%s' must be a string", key);
@@ -131,7 +131,7 @@ static enum pawl_error message_read(struct call *call, struct message *message,
     /* A `to` that is present but empty comes from missing data. */
     const bool has_no_addressee =
         message->to_count == 0 &&
-        (message->recipients.count == 0 || member_of(call->arguments, "to").size > 0);
+        (message->recipients.count == 0 || value_member(call->arguments, "to").size > 0);
     if (has_no_addressee && omitted->count > 0)
         return address_refuse(call, omitted->at[0].key, omitted->at[0].address,
                               omitted->at[0].problem);

@@ -38,7 +38,7 @@ static const char *handshake_version(struct bytes text)
 
 static enum pawl_error version_read(struct call *call, struct session *session)
 {
-    const struct bytes given = member_of(call->arguments, "protocolVersion");
+    const struct bytes given = value_member(call->arguments, "protocolVersion");
     struct bytes text = KEY(DEFAULT_VERSION);
     if (value_kind_of(given) != VALUE_NULL && !value_string(given, &text))
         text = json_text_of(&call->arena, given);
@@ -54,7 +54,7 @@ static enum pawl_error version_read(struct call *call, struct session *session)
 
 static enum pawl_error deadline_read(struct call *call, struct session *session)
 {
-    const struct bytes timeout = member_of(call->arguments, "timeout");
+    const struct bytes timeout = value_member(call->arguments, "timeout");
     const char *problem = "";
     int64_t us = (int64_t)DEFAULT_TIMEOUT_MS * 1000;
     if (timeout.size > 0 && (!duration_read(timeout, &us, &problem) || us <= 0))
@@ -70,7 +70,7 @@ static enum pawl_error deadline_read(struct call *call, struct session *session)
 static enum pawl_error parameters_read(struct call *call, struct bytes *params_out)
 {
     struct bytes text;
-    *params_out = member_of(call->arguments, "parameters");
+    *params_out = value_member(call->arguments, "parameters");
     if (value_kind_of(*params_out) == VALUE_NULL)
         *params_out = value_empty_map;
     if (value_string(*params_out, &text) &&
@@ -98,15 +98,15 @@ static enum pawl_error tool_parameters_check(struct call *call, struct bytes par
 static enum pawl_error transport_open(const struct session *base, struct session **session_out)
 {
     struct call *call = base->call;
-    const struct bytes transport = member_of(call->arguments, "transport");
-    const struct bytes options = member_of(transport, "options");
+    const struct bytes transport = value_member(call->arguments, "transport");
+    const struct bytes options = value_member(transport, "options");
     if (options.size > 0 && !bytes_equal(options, value_empty_map))
         return call_refuse(call, "configuration",
                            "this connector has no 'transport.options'; remove them");
-    if (member_of(transport, "stdio").size == 0)
-        return streamable_open(base, member_of(transport, "http"), session_out);
+    if (value_member(transport, "stdio").size == 0)
+        return streamable_open(base, value_member(transport, "http"), session_out);
     if (call->connector->serves_mcp_stdio)
-        return subprocess_open(base, member_of(transport, "stdio"), session_out);
+        return subprocess_open(base, value_member(transport, "stdio"), session_out);
     return call_refuse(call, "authorization",
                        "this connector does not run MCP servers over stdio; its operator can allow "
                        "that with --mcp-stdio");
@@ -117,7 +117,7 @@ static enum pawl_error transport_open(const struct session *base, struct session
 /* Packs the three members by which a client introduces itself. */
 static void introduction_pack(const struct session *session, struct buffer *out)
 {
-    const struct bytes client = member_of(session->call->arguments, "client");
+    const struct bytes client = value_member(session->call->arguments, "client");
     const bool is_stateless = session->is_stateless;
     pack_pair_string(out, is_stateless ? META "protocolVersion" : "protocolVersion",
                      bytes_string(session->version));
@@ -138,7 +138,7 @@ static struct bytes meta_add(const struct session *session, struct bytes params)
 {
     struct arena *arena = &session->call->arena;
     struct buffer own = {0}, wrapper = {0};
-    const struct bytes given = member_of(params, "_meta");
+    const struct bytes given = value_member(params, "_meta");
     const struct counted map = counted_map(&own);
     pack_pair_string(&own, "traceparent", bytes_string(pawl_task_traceparent(session->call->task)));
     if (session->is_stateless)
@@ -162,7 +162,8 @@ static struct bytes meta_add(const struct session *session, struct bytes params)
 static int64_t error_code(const struct reply *reply)
 {
     int64_t code;
-    return value_integer(member_of(member_of(reply->message, "error"), "code"), &code) ? code : 0;
+    return value_integer(value_member(value_member(reply->message, "error"), "code"), &code) ? code
+                                                                                             : 0;
 }
 
 /* A server reports these errors before it runs a tool. */
@@ -193,7 +194,7 @@ static bool blames_output(struct bytes error)
 
 static enum pawl_effect reply_effect(const struct rpc *rpc, const struct reply *reply)
 {
-    const struct bytes result = member_of(reply->message, "result");
+    const struct bytes result = value_member(reply->message, "result");
     const int64_t code = error_code(reply);
 
     if ((is_rejection(code) || code == CODE_PARSE_ERROR) && !blames_output(reply->message))
@@ -202,7 +203,7 @@ static enum pawl_effect reply_effect(const struct rpc *rpc, const struct reply *
         return PAWL_EFFECT_NONE;
 
     /* Servers turn any exception of a tool into one of these, also after its work. */
-    const bool has_failed = value_kind_of(member_of(reply->message, "error")) != VALUE_NULL ||
+    const bool has_failed = value_kind_of(value_member(reply->message, "error")) != VALUE_NULL ||
                             (value_kind_of(result) == VALUE_MAP &&
                              (value_map_is_true(result, KEY("isError")) || !is_complete(result)));
     return has_failed ? PAWL_EFFECT_UNKNOWN : PAWL_EFFECT_DONE;
@@ -225,9 +226,10 @@ static enum pawl_error result_take(const struct session *session, struct bytes m
                                    const struct reply *reply, struct bytes *result_out)
 {
     struct call *call = session->call;
-    const struct bytes error = member_of(reply->message, "error"), data = member_of(error, "data");
+    const struct bytes error = value_member(reply->message, "error"),
+                       data = value_member(error, "data");
     const int64_t code = error_code(reply);
-    *result_out = member_of(reply->message, "result");
+    *result_out = value_member(reply->message, "result");
     if (value_kind_of(error) == VALUE_NULL && value_kind_of(*result_out) == VALUE_MAP)
         return PAWL_OK;
     if (value_kind_of(error) != VALUE_MAP)
@@ -252,12 +254,12 @@ static enum pawl_error result_take(const struct session *session, struct bytes m
 /* Returns true if the server rejects the handshake, and lists the version that has none. */
 static bool offers_stateless(const struct reply *reply)
 {
-    const struct bytes data = member_of(member_of(reply->message, "error"), "data");
+    const struct bytes data = value_member(value_member(reply->message, "error"), "data");
     struct bytes version, text;
     if (error_code(reply) != CODE_UNSUPPORTED_VERSION)
         return false;
 
-    EACH_ELEMENT (version, member_of(data, "supported"))
+    EACH_ELEMENT (version, value_member(data, "supported"))
         if (value_string(version, &text) && bytes_equal(text, KEY(STATELESS_VERSION)))
             return true;
     return false;
@@ -277,7 +279,7 @@ static enum pawl_error handshake(struct session *session)
     TRY(rpc.params.data != NULL ? session->send(session, &rpc, &reply) : PAWL_E_NO_MEMORY);
 
     const bool is_pinned =
-        value_kind_of(member_of(call->arguments, "protocolVersion")) != VALUE_NULL;
+        value_kind_of(value_member(call->arguments, "protocolVersion")) != VALUE_NULL;
     if (!is_pinned && offers_stateless(&reply)) {
         session->version = STATELESS_VERSION;
         session->is_stateless = true;
@@ -307,11 +309,12 @@ static enum pawl_error input_schema_find(struct session *session, struct bytes n
         struct bytes result, tool;
         TRY(request_send(session, rpc, &reply));
         TRY(result_take(session, rpc.method, &reply, &result));
-        for (struct value_cursor tools = elements_of(member_of(result, "tools"));
+        for (struct value_cursor tools = elements_of(value_member(result, "tools"));
              element_next(&tools, &tool);)
             if (bytes_equal(value_map_string(tool, KEY("name")), name))
-                *schema_out = member_of(tool, "inputSchema");
-        if (schema_out->size > 0 || value_kind_of(member_of(result, "nextCursor")) != VALUE_STRING)
+                *schema_out = value_member(tool, "inputSchema");
+        if (schema_out->size > 0 ||
+            value_kind_of(value_member(result, "nextCursor")) != VALUE_STRING)
             break;
         pack_map(&params, 1);
         pack_pair_string(&params, "cursor", value_map_string(result, KEY("nextCursor")));
@@ -326,7 +329,7 @@ static enum pawl_error tool_failure(struct call *call, struct bytes name, struct
 {
     struct buffer texts = {0};
     struct bytes part;
-    for (struct value_cursor parts = elements_of(member_of(result, "content"));
+    for (struct value_cursor parts = elements_of(value_member(result, "content"));
          element_next(&parts, &part);) {
         const struct bytes text = value_map_string(part, KEY("text"));
         buffer_append(&texts, "\n", texts.size > 0 && text.size > 0);

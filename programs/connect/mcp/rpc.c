@@ -25,7 +25,7 @@ struct bytes rpc_text(struct call *call, const struct rpc *rpc)
 
 enum rpc_kind rpc_classify(struct bytes message, uint32_t awaited_id)
 {
-    const struct bytes id = member_of(message, "id");
+    const struct bytes id = value_member(message, "id");
     const struct bytes method = value_map_string(message, KEY("method"));
     const bool has_id = value_kind_of(id) != VALUE_NULL;
     int64_t number;
@@ -33,7 +33,7 @@ enum rpc_kind rpc_classify(struct bytes message, uint32_t awaited_id)
         return !has_id ? RPC_IGNORED : bytes_equal(method, KEY("ping")) ? RPC_PING : RPC_REQUEST;
     const bool is_awaited = value_integer(id, &number) && number == awaited_id;
     /* An error has no ID if the server could not read the request. */
-    if (value_kind_of(member_of(member_of(message, "error"), "code")) == VALUE_INTEGER)
+    if (value_kind_of(value_member(value_member(message, "error"), "code")) == VALUE_INTEGER)
         return is_awaited || !has_id ? RPC_RESPONSE : RPC_IGNORED;
     return is_awaited ? RPC_RESPONSE : RPC_IGNORED;
 }

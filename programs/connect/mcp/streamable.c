@@ -61,7 +61,7 @@ static enum pawl_error mirror_add(struct call *call, struct request *request, co
 static enum pawl_error parameters_add(struct call *call, struct request *request,
                                       struct bytes schema, struct bytes value)
 {
-    struct value_cursor properties = members_of(member_of(schema, "properties"));
+    struct value_cursor properties = members_of(value_member(schema, "properties"));
     struct bytes key, property;
     while (value_kind_of(value) == VALUE_MAP && member_next(&properties, &key, &property)) {
         const struct bytes name = value_map_string(property, KEY("x-mcp-header"));
@@ -77,8 +77,8 @@ static enum pawl_error mirrors_add(struct call *call, struct request *request,
 {
     const char *key = bytes_equal(rpc->method, KEY("resources/read")) ? "uri" : "name";
     TRY(request_header(call, request, KEY("Mcp-Method"), rpc->method, true));
-    TRY(mirror_add(call, request, "Mcp-", KEY("Name"), member_of(rpc->params, key)));
-    return parameters_add(call, request, rpc->input_schema, member_of(rpc->params, "arguments"));
+    TRY(mirror_add(call, request, "Mcp-", KEY("Name"), value_member(rpc->params, key)));
+    return parameters_add(call, request, rpc->input_schema, value_member(rpc->params, "arguments"));
 }
 
 static enum pawl_error request_make(const struct streamable *http, struct request *request_out)
@@ -154,7 +154,7 @@ static enum pawl_error answer_read(const struct session *session, const struct r
         return events_read(session, rpc, answer->body, &reply_out->message);
     if (json_value_of(&call->arena, answer->body, &response_limits, &message, NULL) == PAWL_OK &&
         rpc->id != 0 && rpc_classify(message, rpc->id) == RPC_RESPONSE &&
-        (!has_failed || member_of(message, "error").size > 0)) {
+        (!has_failed || value_member(message, "error").size > 0)) {
         *reply_out = (struct reply){message, has_failed ? (uint32_t)answer->status : 0,
                                     answer->retry_after_ms, answer->is_retryable};
         return PAWL_OK;

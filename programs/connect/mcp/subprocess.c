@@ -133,7 +133,7 @@ static enum pawl_error streams_pump(struct subprocess *server, const struct rpc 
 static void pong_queue(struct subprocess *server, struct bytes ping)
 {
     static const char before[] = "{\"jsonrpc\":\"2.0\",\"result\":{},\"id\":";
-    const struct bytes id = json_text_of(&server->session.call->arena, member_of(ping, "id"));
+    const struct bytes id = json_text_of(&server->session.call->arena, value_member(ping, "id"));
     buffer_append(&server->input, before, strlen(before));
     buffer_append(&server->input, id.data, id.size);
     buffer_append(&server->input, "}\n", 2);
@@ -202,7 +202,7 @@ static enum pawl_error word_make(struct call *call, struct bytes name, struct by
 
 static enum pawl_error words_read(struct call *call, struct bytes settings, struct program *program)
 {
-    const struct bytes arguments = member_of(settings, "arguments"), no_name = {0};
+    const struct bytes arguments = value_member(settings, "arguments"), no_name = {0};
     char **words = arena_array(&call->arena, element_count(arguments) + 2, sizeof *words);
     struct pawl_diag diag = {0};
     struct bytes value;
@@ -210,7 +210,7 @@ static enum pawl_error words_read(struct call *call, struct bytes settings, stru
     if (words == NULL)
         return PAWL_E_NO_MEMORY;
     program->words = words;
-    TRY(word_make(call, no_name, member_of(settings, "command"), &words[0]));
+    TRY(word_make(call, no_name, value_member(settings, "command"), &words[0]));
     for (struct value_cursor elements = elements_of(arguments); element_next(&elements, &value);)
         TRY(word_make(call, no_name, value, &words[count++]));
     if (program_find(words[0], &diag) == PAWL_OK)
@@ -322,7 +322,7 @@ enum pawl_error subprocess_open(const struct session *base, struct bytes setting
     if (server == NULL)
         return PAWL_E_NO_MEMORY;
     TRY(words_read(call, settings, &program));
-    TRY(environment_read(call, member_of(settings, "environment"), &program));
+    TRY(environment_read(call, value_member(settings, "environment"), &program));
     server->session = *base;
     server->session.server = call_quote(call, bytes_string(program.words[0]));
     server->session.send = message_send;

@@ -13,14 +13,14 @@
 static uint64_t count_of(struct bytes usage, const char *key)
 {
     int64_t count;
-    return value_integer(member_of(usage, key), &count) && count > 0 && count <= UINT32_MAX
+    return value_integer(value_member(usage, key), &count) && count > 0 && count <= UINT32_MAX
                ? (uint64_t)count
                : 0;
 }
 
 struct usage completion_usage(struct bytes response)
 {
-    const struct bytes usage = member_of(response, "usage");
+    const struct bytes usage = value_member(response, "usage");
     const uint64_t input = count_of(usage, "prompt_tokens");
     const uint64_t output = count_of(usage, "completion_tokens");
     const uint64_t total = count_of(usage, "total_tokens");
@@ -55,8 +55,8 @@ static bool are_tool_calls(struct bytes list)
 {
     struct bytes one;
     for (struct value_cursor calls = elements_of(list); element_next(&calls, &one);)
-        if (value_kind_of(member_of(one, "id")) != VALUE_STRING ||
-            value_map_string(member_of(one, "function"), KEY("name")).size == 0)
+        if (value_kind_of(value_member(one, "id")) != VALUE_STRING ||
+            value_map_string(value_member(one, "function"), KEY("name")).size == 0)
             return false;
     return value_kind_of(list) == VALUE_ARRAY || value_kind_of(list) == VALUE_NULL;
 }
@@ -65,11 +65,11 @@ enum pawl_error completion_read(struct call *call, struct bytes response,
                                 struct completion *completion_out)
 {
     const char *type = pawl_task_type(call->task);
-    struct value_cursor choices = elements_of(member_of(response, "choices"));
+    struct value_cursor choices = elements_of(value_member(response, "choices"));
     struct bytes choice = {0};
     (void)element_next(&choices, &choice);
-    const struct bytes message = member_of(choice, "message");
-    const struct bytes tool_calls = member_of(message, "tool_calls");
+    const struct bytes message = value_member(choice, "message");
+    const struct bytes tool_calls = value_member(message, "tool_calls");
     const struct bytes refusal = value_map_string(message, KEY("refusal"));
     *completion_out =
         (struct completion){.message = message,
@@ -115,7 +115,7 @@ static enum pawl_error arguments_read(struct call *call, const struct prompt *pr
                                       struct pawl_diag *diag)
 {
     const struct bytes tool = prompt_tool(prompt, value_map_string(function, KEY("name")));
-    const struct bytes given = member_of(function, "arguments");
+    const struct bytes given = value_member(function, "arguments");
     struct pawl_diag reason = {0};
     struct bytes text = {0};
     if (tool.size == 0)
@@ -125,7 +125,7 @@ static enum pawl_error arguments_read(struct call *call, const struct prompt *pr
         (text = json_text_of(&call->arena, given)).data == NULL)
         return PAWL_E_NO_MEMORY;
     const enum pawl_error error =
-        completion_parse(call, text.size > 0 ? text : KEY("{}"), member_of(tool, "parameters"),
+        completion_parse(call, text.size > 0 ? text : KEY("{}"), value_member(tool, "parameters"),
                          arguments_out, &reason);
     if (error == PAWL_E_INVALID)
         return diag_fail(diag, error, "invalid arguments: %s", reason.text);
@@ -137,7 +137,7 @@ static enum pawl_error arguments_read(struct call *call, const struct prompt *pr
 static enum pawl_error tool_call_pack(struct call *call, const struct prompt *prompt,
                                       struct bytes tool_call, struct buffer *out)
 {
-    const struct bytes function = member_of(tool_call, "function");
+    const struct bytes function = value_member(tool_call, "function");
     struct pawl_diag diag = {0};
     struct bytes arguments = {0};
     const enum pawl_error error = arguments_read(call, prompt, function, &arguments, &diag);
@@ -163,7 +163,7 @@ static bool repeats_earlier_call(struct bytes tool_calls, struct bytes one)
     for (struct value_cursor rest = elements_of(tool_calls);
          id.size > 0 && element_next(&rest, &earlier) && earlier.data != one.data;)
         if (bytes_equal(value_map_string(earlier, KEY("id")), id) &&
-            bytes_equal(member_of(earlier, "function"), member_of(one, "function")))
+            bytes_equal(value_member(earlier, "function"), value_member(one, "function")))
             return true;
     return false;
 }

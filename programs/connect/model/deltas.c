@@ -125,13 +125,13 @@ static void maps_join(struct bytes key, struct bytes pieces, struct buffer *out)
 
 static bool have_same(struct bytes one, struct bytes other, const char *key)
 {
-    return bytes_equal(member_of(one, key), member_of(other, key));
+    return bytes_equal(value_member(one, key), value_member(other, key));
 }
 
 static bool names_other_tool(struct bytes one, struct bytes other)
 {
-    const struct bytes name = value_map_string(member_of(one, "function"), KEY("name"));
-    const struct bytes other_name = value_map_string(member_of(other, "function"), KEY("name"));
+    const struct bytes name = value_map_string(value_member(one, "function"), KEY("name"));
+    const struct bytes other_name = value_map_string(value_member(other, "function"), KEY("name"));
 
     return name.size > 0 && other_name.size > 0 && !bytes_equal(name, other_name);
 }
@@ -141,12 +141,12 @@ static bool names_other_tool(struct bytes one, struct bytes other)
 static size_t tool_call_find(const struct buffer *groups, struct bytes piece)
 {
     const bool has_id = value_map_string(piece, KEY("id")).size > 0;
-    const struct bytes index = member_of(piece, "index");
+    const struct bytes index = value_member(piece, "index");
 
     for (size_t i = group_count(groups); i > 0; i--) {
         struct group *group = group_at(groups, i - 1);
         const bool has_index = value_kind_of(index) != VALUE_INTEGER ||
-                               bytes_equal(index, member_of(group->first, "index")) ||
+                               bytes_equal(index, value_member(group->first, "index")) ||
                                bytes_equal(index, group->index);
         if (has_id ? !have_same(group->first, piece, "id") || names_other_tool(group->first, piece)
                    : !has_index)
@@ -163,8 +163,8 @@ static size_t part_find(const struct buffer *groups, struct bytes piece)
 {
     const size_t count = group_count(groups);
     const bool has_text =
-        member_of(piece, "text").size > 0 || member_of(piece, "thinking").size > 0 ||
-        member_of(piece, "summary").size > 0 || member_of(piece, "signature").size > 0;
+        value_member(piece, "text").size > 0 || value_member(piece, "thinking").size > 0 ||
+        value_member(piece, "summary").size > 0 || value_member(piece, "signature").size > 0;
     if (count == 0 || !has_text)
         return count;
 

@@ -6,7 +6,7 @@
 /* The content is a string, or a list of parts of which some are text. */
 struct bytes message_text(struct arena *arena, struct bytes message)
 {
-    const struct bytes content = member_of(message, "content");
+    const struct bytes content = value_member(message, "content");
     struct buffer joined = {0};
     struct bytes text, part;
     if (value_string(content, &text))

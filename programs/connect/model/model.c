@@ -75,7 +75,7 @@ enum pawl_error model_run(struct call *call, struct provider *provider, struct b
     TRY(attachments_add(call, &prompt.messages));
 
     const struct bytes format = prompt_format_option(&prompt, provider);
-    if (prompt.schema.size > 0 && format.size > 0 && member_of(format, "json_schema").size == 0)
+    if (prompt.schema.size > 0 && format.size > 0 && value_member(format, "json_schema").size == 0)
         TRY(prompt_state_schema(call, &prompt));
 
     enum pawl_error error = ask(call, provider, &prompt, &usage, &completion, &reason);

@@ -45,7 +45,7 @@ static enum pawl_error schema_accept(struct call *call, struct bytes schema, con
 /* Returns a member, or an empty view if it is absent or null. */
 static struct bytes present(struct bytes map, const char *key)
 {
-    const struct bytes value = member_of(map, key);
+    const struct bytes value = value_member(map, key);
     return value_kind_of(value) != VALUE_NULL ? value : bytes_of(NULL, 0);
 }
 
@@ -88,7 +88,7 @@ static enum pawl_error messages_check(struct call *call, struct bytes messages)
 /* A tool is a function, alone or in the wrapper that the protocol has around it. */
 static struct bytes function_of(struct bytes tool)
 {
-    const struct bytes wrapped = member_of(tool, "function");
+    const struct bytes wrapped = value_member(tool, "function");
     return wrapped.size > 0 ? wrapped : tool;
 }
 
@@ -214,7 +214,7 @@ static void stream_pack(struct buffer *out)
  * both. */
 static struct bytes limit_rename(struct arena *arena, struct bytes body, struct bytes options)
 {
-    const struct bytes limit = member_of(options, "max_tokens");
+    const struct bytes limit = value_member(options, "max_tokens");
     const bool is_renamed = limit.size > 0 && present(options, "max_completion_tokens").size == 0;
     struct buffer change = {0};
     const struct counted map = counted_map(&change);
@@ -266,9 +266,9 @@ struct bytes prompt_body(struct call *call, const struct prompt *prompt,
 
 struct bytes prompt_format_option(const struct prompt *prompt, const struct provider *provider)
 {
-    const struct bytes own = member_of(prompt->options, "response_format");
+    const struct bytes own = value_member(prompt->options, "response_format");
 
-    return own.size > 0 ? own : member_of(provider->options, "response_format");
+    return own.size > 0 ? own : value_member(provider->options, "response_format");
 }
 
 /* ---- further messages ---- */
@@ -276,7 +276,7 @@ struct bytes prompt_format_option(const struct prompt *prompt, const struct prov
 /* Returns the message with `text` after its content, which is a string or a list of parts. */
 static struct bytes content_append(struct arena *arena, struct bytes message, struct bytes text)
 {
-    const struct bytes content = member_of(message, "content");
+    const struct bytes content = value_member(message, "content");
     const struct value_cursor parts = elements_of(content);
     struct buffer change = {0};
     struct bytes start = {0};

@@ -20,7 +20,7 @@ const char *provider_reserved_option(struct bytes options)
 {
     static const char *const reserved[] = {"model", "messages", "tools", "stream", "n"};
     for (size_t i = 0; i < sizeof reserved / sizeof reserved[0]; i++)
-        if (member_of(options, reserved[i]).size > 0)
+        if (value_member(options, reserved[i]).size > 0)
             return reserved[i];
     return NULL;
 }
@@ -115,7 +115,7 @@ enum pawl_error provider_read(const struct document *document, const struct reso
                               struct provider *provider_out)
 {
     const struct bytes node = resource->settings;
-    const struct bytes key = member_of(node, "key"), options = member_of(node, "options");
+    const struct bytes key = value_member(node, "key"), options = value_member(node, "options");
     const char *reserved = provider_reserved_option(options), *value;
     *provider_out =
         (struct provider){.type = resource->type, .has_key = key.size > 0, .options = options};
@@ -123,9 +123,9 @@ enum pawl_error provider_read(const struct document *document, const struct reso
                       NAMES("url", "model", "key", "headers", "query", "options")));
     TRY(document_require(document, node, resource->type, "url"));
     TRY(document_require(document, node, resource->type, "model"));
-    TRY(url_read(document, member_of(node, "url"), &provider_out->url));
-    TRY(query_read(document, member_of(node, "query"), &provider_out->url));
-    TRY(headers_read(document, member_of(node, "headers"), provider_out));
+    TRY(url_read(document, value_member(node, "url"), &provider_out->url));
+    TRY(query_read(document, value_member(node, "query"), &provider_out->url));
+    TRY(headers_read(document, value_member(node, "headers"), provider_out));
     TRY(document_member(document, node, "model", &provider_out->model));
     if (options.size > 0 && value_kind_of(options) != VALUE_MAP)
         return document_fail(document, options, "'options' must be a map");
@@ -185,7 +185,7 @@ static struct bytes error_message(struct bytes response)
 {
     struct value_cursor elements = elements_of(response);
     (void)element_next(&elements, &response);
-    struct bytes message = value_map_string(member_of(response, "error"), KEY("message"));
+    struct bytes message = value_map_string(value_member(response, "error"), KEY("message"));
     if (message.size == 0)
         message = value_map_string(response, KEY("error"));
     return message.size > 0 ? message : value_map_string(response, KEY("message"));
@@ -193,7 +193,7 @@ static struct bytes error_message(struct bytes response)
 
 static bool error_has(struct bytes response, const char *key, const char *value)
 {
-    return word_is(value_map_string(member_of(response, "error"), bytes_string(key)), value);
+    return word_is(value_map_string(value_member(response, "error"), bytes_string(key)), value);
 }
 
 static bool mentions(struct bytes message, const char *word)
@@ -217,7 +217,7 @@ static bool rejects_max_tokens(struct bytes response)
 bool provider_may_reject_format(const struct call *call, struct bytes response)
 {
     const long status = call->response.answer.status;
-    const struct bytes parameter = value_map_string(member_of(response, "error"), KEY("param"));
+    const struct bytes parameter = value_map_string(value_member(response, "error"), KEY("param"));
 
     return (status == 400 || status == 422) &&
            (parameter.size == 0 || bytes_have_prefix(parameter, KEY("response_format")));
@@ -254,8 +254,8 @@ static enum pawl_error stream_reject(struct call *call, const struct provider *p
                                      struct bytes response)
 {
     int64_t code = 0;
-    if (value_integer(member_of(member_of(response, "error"), "code"), &code) && code >= 400 &&
-        code <= 599)
+    if (value_integer(value_member(value_member(response, "error"), "code"), &code) &&
+        code >= 400 && code <= 599)
         answer.status = (long)code;
     else if (error_has(response, "type", "invalid_request_error"))
         answer.status = 400;
@@ -322,11 +322,11 @@ static enum pawl_error body_post(struct call *call, const struct provider *provi
     const enum pawl_error error =
         json_value_of(&call->arena, answer.body, &response_limits, response_out, &diag);
     const struct bytes message = error_message(*response_out);
-    if ((answer.status == 400 || answer.status == 422) && member_of(body, "max_tokens").size > 0 &&
-        rejects_max_tokens(*response_out))
+    if ((answer.status == 400 || answer.status == 422) &&
+        value_member(body, "max_tokens").size > 0 && rejects_max_tokens(*response_out))
         return PAWL_E_UNSUPPORTED;
     if (answer.status < 200 || answer.status > 299 ||
-        (message.size > 0 && member_of(*response_out, "choices").size == 0))
+        (message.size > 0 && value_member(*response_out, "choices").size == 0))
         return response_reject(call, provider, &request, &answer, *response_out);
     if (error == PAWL_E_INVALID || error == PAWL_E_LIMIT)
         return call_fail(call, "communication",

@@ -37,7 +37,7 @@ static bool is_reading(const struct relay *relay)
 /* Most events have these members as null. */
 static void member_keep(struct relay *relay, struct bytes map, const char *key, struct bytes *kept)
 {
-    const struct bytes value = member_of(map, key);
+    const struct bytes value = value_member(map, key);
     if (value_kind_of(value) == VALUE_NULL || bytes_equal(value, *kept))
         return;
 
@@ -47,7 +47,7 @@ static void member_keep(struct relay *relay, struct bytes map, const char *key, 
 
 static void choice_take(struct relay *relay, struct bytes choice)
 {
-    const struct bytes delta = member_of(choice, "delta");
+    const struct bytes delta = value_member(choice, "delta");
     if (value_kind_of(delta) == VALUE_MAP)
         pack_value(&relay->deltas, delta);
     if (!relay->is_muted)
@@ -88,7 +88,7 @@ static void event_take(struct relay *relay, struct bytes data)
     }
 
     const struct bytes event = buffer_bytes(&relay->event);
-    struct value_cursor choices = elements_of(member_of(event, "choices"));
+    struct value_cursor choices = elements_of(value_member(event, "choices"));
     struct bytes choice = {0};
     (void)element_next(&choices, &choice);
 
@@ -168,7 +168,7 @@ static void message_pack(struct bytes deltas, struct buffer *out)
     out->is_failed |= joined.is_failed;
 
     const struct bytes message = joined.is_failed ? value_empty_map : buffer_bytes(&joined);
-    const struct bytes content = member_of(message, "content");
+    const struct bytes content = value_member(message, "content");
     const bool has_content =
         element_count(content) > 0 || value_map_string(message, KEY("content")).size > 0;
 

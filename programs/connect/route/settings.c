@@ -85,7 +85,7 @@ static enum pawl_error file_member_read(const struct document *document, struct 
         error = diag_fail(&diag, PAWL_E_INVALID, "the %s %s is not in PEM format", key, *path_out);
     buffer_done(&content);
     return error == PAWL_OK ? PAWL_OK
-                            : document_fail(document, member_of(map, key), "%s", diag.text);
+                            : document_fail(document, value_member(map, key), "%s", diag.text);
 }
 
 static enum pawl_error host_read(const struct document *document, const struct node_pair *pair,
@@ -97,9 +97,9 @@ static enum pawl_error host_read(const struct document *document, const struct n
     TRY(document_keys(document, node, host->pattern, NAMES("srv", "certificate", "key")));
     TRY(document_member(document, node, "srv", &host->srv));
     if (host->srv != NULL && !srv_is_name(host->srv))
-        return document_fail(document, member_of(node, "srv"),
+        return document_fail(document, value_member(node, "srv"),
                              "'srv' must be a DNS name, such as _http._tcp.stock.example.com");
-    if (member_of(node, "certificate").size == 0 && member_of(node, "key").size == 0)
+    if (value_member(node, "certificate").size == 0 && value_member(node, "key").size == 0)
         return PAWL_OK;
     TRY(document_require(document, node, host->pattern, "certificate"));
     TRY(document_require(document, node, host->pattern, "key"));
@@ -166,9 +166,9 @@ static enum pawl_error proxy_read(const struct document *document, struct bytes 
     TRY(document_keys(document, node, "'proxy'", NAMES("url", "user", "password", "except")));
     TRY(document_require(document, node, "'proxy'", "url"));
     TRY(document_member(document, node, "url", &proxy->url));
-    TRY(proxy_url_check(document, member_of(node, "url"), proxy->url));
-    if (member_of(node, "except").size > 0)
-        TRY(exceptions_read(document, member_of(node, "except"), proxy));
+    TRY(proxy_url_check(document, value_member(node, "url"), proxy->url));
+    if (value_member(node, "except").size > 0)
+        TRY(exceptions_read(document, value_member(node, "except"), proxy));
     return secret_login_parse(document, node, "'proxy'", &proxy->user, &proxy->password);
 }
 
@@ -193,16 +193,16 @@ static enum pawl_error nameserver_read(const struct document *document, struct b
 enum pawl_error http_settings_read(const struct document *document,
                                    struct http_settings *settings_out)
 {
-    const struct bytes node = member_of(document->root, "http");
+    const struct bytes node = value_member(document->root, "http");
     *settings_out = (struct http_settings){0};
     if (node.size == 0)
         return PAWL_OK;
     TRY(document_keys(document, node, "'http'", NAMES("hosts", "proxy", "nameserver")));
-    if (member_of(node, "hosts").size > 0)
-        TRY(hosts_read(document, member_of(node, "hosts"), settings_out));
-    if (member_of(node, "proxy").size > 0)
-        TRY(proxy_read(document, member_of(node, "proxy"), &settings_out->proxy));
-    if (member_of(node, "nameserver").size > 0)
-        TRY(nameserver_read(document, member_of(node, "nameserver"), &settings_out->nameserver));
+    if (value_member(node, "hosts").size > 0)
+        TRY(hosts_read(document, value_member(node, "hosts"), settings_out));
+    if (value_member(node, "proxy").size > 0)
+        TRY(proxy_read(document, value_member(node, "proxy"), &settings_out->proxy));
+    if (value_member(node, "nameserver").size > 0)
+        TRY(nameserver_read(document, value_member(node, "nameserver"), &settings_out->nameserver));
     return PAWL_OK;
 }

@@ -46,10 +46,4 @@ static inline bool members_next(struct members *members)
     return members->value.size > 0;
 }
 
-/* Returns the value at a key of a map, or the empty view. */
-static inline struct bytes member_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 #endif

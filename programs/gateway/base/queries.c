@@ -75,7 +75,7 @@ static void query_answer(struct query *query)
         query->error == PAWL_OK ? buffer_bytes(&query->reply) : value_empty_map;
     const struct bytes detail = value_map_string(reply, BYTES_LITERAL("detail"));
     int64_t error;
-    if (value_integer(member_of(reply, "error"), &error))
+    if (value_integer(value_member(reply, "error"), &error))
         query->error = diag_fail(&query->diag, (enum pawl_error)error, "%.*s", (int)detail.size,
                                  (const char *)detail.data);
     if (query->answered != NULL)

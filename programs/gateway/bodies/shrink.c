@@ -98,7 +98,7 @@ static enum pawl_error member_shrink(struct shrink *shrink, struct bytes key, st
 static void finish_mask(struct buffer *body)
 {
     const struct bytes whole = buffer_bytes(body);
-    const struct bytes output = member_of(whole, "output");
+    const struct bytes output = value_member(whole, "output");
     if (output.size > 0)
         callback_tokens_mask(
             &(struct buffer){.data = body->data + (output.data - whole.data), .size = output.size});

@@ -50,7 +50,7 @@ bool sso_credential_take(struct sso *sso, struct bytes reply, struct sso_credent
     const struct bytes secret = value_map_binary(reply, BYTES_LITERAL("secret"));
     const struct bytes identity = value_map_binary(reply, BYTES_LITERAL("identity"));
     int64_t life_ms;
-    if (secret.size != KEY_BYTES || !value_integer(member_of(reply, "lifeMs"), &life_ms) ||
+    if (secret.size != KEY_BYTES || !value_integer(value_member(reply, "lifeMs"), &life_ms) ||
         life_ms <= 0)
         return false;
     memcpy(credential_out->secret, secret.data, KEY_BYTES);

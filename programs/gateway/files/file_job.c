@@ -162,7 +162,7 @@ void file_jobs_close(struct file_store *store)
 /* Unlike credential_require, this accepts `serve` for any one step type. */
 static bool is_allowed(struct request *request, struct bytes whoami, enum verb verb)
 {
-    for (struct members at = members_of(member_of(whoami, "can")); members_next(&at);) {
+    for (struct members at = members_of(value_member(whoami, "can")); members_next(&at);) {
         struct bytes text;
         struct list held;
         const char *permission =

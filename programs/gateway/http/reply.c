@@ -376,9 +376,9 @@ bool request_relay_error(struct request *request, struct pawl_answer *answer)
         problem = (struct problem){.error = PAWL_E_NOT_READY,
                                    .detail = "the token must be verified again; retry"};
     if ((problem.error == PAWL_E_QUOTA || problem.error == PAWL_E_QUOTA_PAYLOAD) &&
-        member_of(answer_value(answer), "quota").size > 0)
+        value_member(answer_value(answer), "quota").size > 0)
         quota_describe(request, answer_value(answer), &problem, &members);
-    if (problem.error == PAWL_E_CONFLICT && member_of(answer_value(answer), "run").size > 0)
+    if (problem.error == PAWL_E_CONFLICT && value_member(answer_value(answer), "run").size > 0)
         conflict_describe(answer_value(answer), &problem, &members);
     request_fail_with(request, &problem);
     buffer_done(&members);

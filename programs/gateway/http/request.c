@@ -128,7 +128,7 @@ static const char *text_keep(struct request *request, struct bytes text)
 const char *request_member_text(struct request *request, struct bytes map, const char *key)
 {
     struct bytes text;
-    return value_string(member_of(map, key), &text) ? text_keep(request, text) : NULL;
+    return value_string(value_member(map, key), &text) ? text_keep(request, text) : NULL;
 }
 
 const char *request_json(struct request *request, struct bytes value)
@@ -143,14 +143,14 @@ const char *request_json(struct request *request, struct bytes value)
 
 const char *request_member_json(struct request *request, struct bytes map, const char *key)
 {
-    const struct bytes value = member_of(map, key);
+    const struct bytes value = value_member(map, key);
     return value.size > 0 ? request_json(request, value) : NULL;
 }
 
 int64_t request_member_integer(struct bytes map, const char *key, int64_t otherwise)
 {
     int64_t integer;
-    return value_integer(member_of(map, key), &integer) ? integer : otherwise;
+    return value_integer(value_member(map, key), &integer) ? integer : otherwise;
 }
 
 void *request_alloc(struct request *request, size_t size)

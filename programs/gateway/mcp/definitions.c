@@ -27,18 +27,19 @@ bool definition_tool_is_name(struct bytes name)
 
 static struct bytes document_of(struct bytes shown)
 {
-    return member_of(member_of(shown, "definition"), "document");
+    return value_member(value_member(shown, "definition"), "document");
 }
 
 static bool is_tool(struct bytes shown)
 {
-    const struct bytes settings = member_of(member_of(document_of(shown), "metadata"), "pawl");
+    const struct bytes settings =
+        value_member(value_member(document_of(shown), "metadata"), "pawl");
     return value_map_is_true(settings, BYTES_LITERAL("tool"));
 }
 
 static struct bytes template_part(const struct request *request, const char *key)
 {
-    return member_of(member_of(request->operation->source, "x-definition-tool"), key);
+    return value_member(value_member(request->operation->source, "x-definition-tool"), key);
 }
 
 /* The summary comes last, as a quoted JSON string, so that it cannot pass for the fixed text. */
@@ -69,7 +70,7 @@ void definition_tool_write(const struct request *request, struct bytes shown,
                                    buffer_bytes(&description), false);
     tool.packed.is_failed |= description.is_failed;
     buffer_done(&description);
-    definition_input_schema_pack(member_of(shown, "definition"),
+    definition_input_schema_pack(value_member(shown, "definition"),
                                  template_part(request, "arguments"),
                                  pairs_add(&tool, BYTES_LITERAL("inputSchema")));
     pack_value(pairs_add(&tool, BYTES_LITERAL("outputSchema")),
@@ -113,7 +114,7 @@ static bool arguments_check(struct request *request, const struct tool_call *cal
  * seconds after which the TypeScript client gives up. */
 static const char *preference_of(struct request *request, const struct tool_call *call)
 {
-    const struct bytes schema = member_of(template_part(request, "arguments"), "waitSeconds");
+    const struct bytes schema = value_member(template_part(request, "arguments"), "waitSeconds");
     const struct bytes argument = tool_argument(call, "waitSeconds");
     const int64_t longest_s = request_member_integer(schema, "maximum", 0);
     int64_t wait_s = longest_s;
@@ -150,8 +151,8 @@ static void start_write(const struct tool_call *call, struct bytes shown, struct
     static const char *const passed[] = {"workflowId", "input"};
     struct pairs start = {0};
     struct buffer value = {0};
-    pack_value(pairs_add(&start, BYTES_LITERAL("definition")), member_of(shown, "name"));
-    pack_value(pairs_add(&start, BYTES_LITERAL("version")), member_of(shown, "version"));
+    pack_value(pairs_add(&start, BYTES_LITERAL("definition")), value_member(shown, "name"));
+    pack_value(pairs_add(&start, BYTES_LITERAL("version")), value_member(shown, "version"));
     pack_text(pairs_add(&start, BYTES_LITERAL("onReuse")), "reject");
     for (size_t i = 0; i < sizeof passed / sizeof *passed; i++)
         if (tool_argument(call, passed[i]).size > 0)
@@ -169,7 +170,7 @@ bool definition_tool_call(struct request *request, struct tool_call *call, struc
     if (preference == NULL)
         return true;
     const char *trace =
-        request_member_text(request, member_of(call->rpc.params, "_meta"), "traceparent");
+        request_member_text(request, value_member(call->rpc.params, "_meta"), "traceparent");
     const struct forward forward = {
         .route = operation_route(request, BYTES_LITERAL("startWorkflow")),
         .headers = {

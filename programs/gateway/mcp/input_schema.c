@@ -86,7 +86,8 @@ static void schema_pack(struct bytes schema, bool is_root, struct buffer *out)
 void definition_input_schema_pack(struct bytes definition, struct bytes other_arguments,
                                   struct buffer *out)
 {
-    struct bytes input = member_of(member_of(member_of(definition, "input"), "schema"), "document");
+    struct bytes input =
+        value_member(value_member(value_member(definition, "input"), "schema"), "document");
     struct pairs properties = {0};
     const bool is_declared = value_kind_of(input) == VALUE_MAP;
     if (!is_declared) /* the TypeScript client rejects a list with a boolean schema here */

@@ -84,7 +84,7 @@ static void on_chunk(struct request *request, struct pawl_answer *answer)
         return;
     buffer_reset(&listing->chunk);
     pack_value(&listing->chunk, answer_value(answer));
-    listing->versions = members_of(member_of(buffer_bytes(&listing->chunk), "definitions"));
+    listing->versions = members_of(value_member(buffer_bytes(&listing->chunk), "definitions"));
     chunk_continue(request);
 }
 
@@ -137,7 +137,7 @@ static bool cursor_read(struct bytes cursor, struct listing *listing)
 
 void tools_list(struct request *request, const struct rpc *rpc, struct bytes whoami)
 {
-    const struct bytes cursor = member_of(rpc->params, "cursor");
+    const struct bytes cursor = value_member(rpc->params, "cursor");
     struct listing *listing = request->state = request_alloc(request, sizeof *listing);
     if (listing == NULL) {
         request_fail_with(request, &(struct problem){.error = PAWL_E_NO_MEMORY});

@@ -37,7 +37,7 @@ static bool is_read_only(struct bytes entry)
 static bool is_omitted(struct bytes entry, struct bytes name)
 {
     struct bytes text;
-    for (struct members at = members_of(member_of(entry, "omit")); members_next(&at);)
+    for (struct members at = members_of(value_member(entry, "omit")); members_next(&at);)
         if (value_string(at.value, &text) && bytes_equal(text, name))
             return true;
     return false;
@@ -113,13 +113,15 @@ static void input_schema_pack(const struct request *request, struct bytes entry,
     }
     if (has_text_body(operation)) {
         const struct bytes content =
-            member_of(member_of(operation->source, "requestBody"), "content");
+            value_member(value_member(operation->source, "requestBody"), "content");
         const struct shape text = {
-            .source = member_of(member_of(content, operation->bodies[0].media_type), "schema")};
+            .source =
+                value_member(value_member(content, operation->bodies[0].media_type), "schema")};
         argument_add(&arguments, BYTES_LITERAL("source"), &text,
                      BYTES_LITERAL("The text, as YAML or JSON."), true);
     }
-    struct members paging = members_of(member_of(request->operation->source, "x-paging-arguments"));
+    struct members paging =
+        members_of(value_member(request->operation->source, "x-paging-arguments"));
     while (is_read_only(entry) && members_next(&paging))
         pack_value(pairs_add(&arguments.properties, paging.key), paging.value);
     struct pairs schema = tool_schema_take(&arguments.properties);
@@ -132,7 +134,7 @@ static void input_schema_pack(const struct request *request, struct bytes entry,
 
 static struct members entries_of(const struct request *request)
 {
-    return members_of(member_of(request->operation->source, "x-tools"));
+    return members_of(value_member(request->operation->source, "x-tools"));
 }
 
 void operation_tools_write(struct request *request, struct bytes whoami, struct buffer *list_out)
@@ -237,7 +239,7 @@ static bool arguments_check(struct request *request, const struct tool_call *cal
         request_fail_with(request, &(struct problem){.error = PAWL_E_NO_MEMORY});
     const bool are_known =
         !schema.is_failed &&
-        tool_arguments_check(request, call, member_of(buffer_bytes(&schema), "properties"));
+        tool_arguments_check(request, call, value_member(buffer_bytes(&schema), "properties"));
     buffer_done(&schema);
     return are_known;
 }

@@ -66,8 +66,8 @@ static enum rpc_code headers_check(const struct rpc *rpc, const struct rpc_heade
 static enum rpc_code version_read(struct rpc *rpc, const struct rpc_headers *headers,
                                   struct pawl_diag *diag)
 {
-    const struct bytes meta = member_of(rpc->params, "_meta");
-    const bool has_version = value_string(member_of(meta, VERSION_KEY), &rpc->version);
+    const struct bytes meta = value_member(rpc->params, "_meta");
+    const bool has_version = value_string(value_member(meta, VERSION_KEY), &rpc->version);
     if (!has_version)
         rpc->version = bytes_string(headers->version);
     /* `initialize` negotiates, so it accepts any header. */
@@ -83,7 +83,7 @@ static enum rpc_code version_read(struct rpc *rpc, const struct rpc_headers *hea
         return code;
     if (!text_is(rpc->version, CURRENT_VERSION))
         return reject(diag, RPC_UNSUPPORTED_VERSION, "the protocol version is not supported");
-    if (is_request && (!has_version || member_of(meta, CAPABILITIES_KEY).size == 0))
+    if (is_request && (!has_version || value_member(meta, CAPABILITIES_KEY).size == 0))
         return reject(diag, RPC_INVALID_PARAMS,
                       "params._meta needs " VERSION_KEY " and " CAPABILITIES_KEY);
     return RPC_OK;
@@ -92,7 +92,7 @@ static enum rpc_code version_read(struct rpc *rpc, const struct rpc_headers *hea
 enum rpc_code rpc_read(struct bytes message, const struct rpc_headers *headers, struct rpc *rpc_out,
                        struct pawl_diag *diag)
 {
-    const struct bytes id = member_of(message, "id"), params = member_of(message, "params");
+    const struct bytes id = value_member(message, "id"), params = value_member(message, "params");
     const enum value_kind kind = value_kind_of(id);
     *rpc_out = (struct rpc){.params = params.size > 0 ? params : value_empty_map};
     if (value_kind_of(message) == VALUE_ARRAY)
@@ -103,7 +103,7 @@ enum rpc_code rpc_read(struct bytes message, const struct rpc_headers *headers, 
         return reject(diag, RPC_INVALID_REQUEST, "id must be an integer or a short string");
     rpc_out->id = id;
     if (!text_is(value_map_string(message, BYTES_LITERAL("jsonrpc")), "2.0") ||
-        !value_string(member_of(message, "method"), &rpc_out->method))
+        !value_string(value_member(message, "method"), &rpc_out->method))
         return reject(diag, RPC_INVALID_REQUEST,
                       "the message must be a JSON-RPC 2.0 request with a method");
     if (value_kind_of(rpc_out->params) != VALUE_MAP)

@@ -60,10 +60,10 @@ static void on_identified_for_tool(struct request *request, struct pawl_answer *
 
 static void tool_dispatch(struct request *request, struct tool_call *call)
 {
-    call->arguments = member_of(call->rpc.params, "arguments");
+    call->arguments = value_member(call->rpc.params, "arguments");
     if (value_kind_of(call->arguments) == VALUE_NULL)
         call->arguments = value_empty_map;
-    if (!value_string(member_of(call->rpc.params, "name"), &call->name) ||
+    if (!value_string(value_member(call->rpc.params, "name"), &call->name) ||
         value_kind_of(call->arguments) != VALUE_MAP) {
         mcp_reject(request, &call->rpc, OK, RPC_INVALID_PARAMS,
                    "params.name must be a string, and params.arguments an object");

@@ -55,7 +55,7 @@ struct pairs tool_schema_take(struct pairs *properties)
 /* Some models send null for every argument that they mean to omit. */
 struct bytes tool_argument(const struct tool_call *call, const char *name)
 {
-    const struct bytes value = member_of(call->arguments, name);
+    const struct bytes value = value_member(call->arguments, name);
     return value_kind_of(value) == VALUE_NULL ? bytes_of(NULL, 0) : value;
 }
 

@@ -28,7 +28,7 @@ static void lists_merge(struct bytes a, struct bytes b, struct buffer *out)
     for (struct members at = members_of(b); members_next(&at);) {
         bool is_new = true;
         for (struct members old = members_of(a); members_next(&old);)
-            is_new &= !bytes_equal(member_of(old.value, "name"), member_of(at.value, "name"));
+            is_new &= !bytes_equal(value_member(old.value, "name"), value_member(at.value, "name"));
         if (is_new)
             pack_value(&elements, at.value);
         count += is_new;

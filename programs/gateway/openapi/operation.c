@@ -27,14 +27,14 @@ static enum pawl_error text_keep(struct shape_compiler *compiler, struct bytes t
 static enum pawl_error contents_compile(struct shape_compiler *compiler, struct bytes owner,
                                         const struct content **contents_out, uint32_t *count_out)
 {
-    struct members at = members_of(member_of(owner, "content"));
+    struct members at = members_of(value_member(owner, "content"));
     struct content *content = arena_array(compiler->arena, at.count + 1, sizeof *content);
     if (content == NULL)
         return PAWL_E_NO_MEMORY;
     *contents_out = content;
     *count_out = at.count;
     for (; members_next(&at); content++) {
-        const struct bytes schema = member_of(at.value, "schema");
+        const struct bytes schema = value_member(at.value, "schema");
         TRY(text_keep(compiler, at.key, &content->media_type));
         const bool is_json =
             text_is(at.key, "application/json") || strstr(content->media_type, "+json") != NULL;
@@ -49,7 +49,7 @@ static enum pawl_error contents_compile(struct shape_compiler *compiler, struct 
 static enum pawl_error responses_compile(struct shape_compiler *compiler,
                                          struct operation *operation)
 {
-    struct members at = members_of(member_of(operation->source, "responses"));
+    struct members at = members_of(value_member(operation->source, "responses"));
     struct response *responses = arena_array(compiler->arena, at.count + 1, sizeof *responses);
     if (responses == NULL)
         return PAWL_E_NO_MEMORY;
@@ -72,7 +72,7 @@ static enum pawl_error responses_compile(struct shape_compiler *compiler,
 static enum pawl_error fallback_compile(struct shape_compiler *compiler,
                                         struct parameter *parameter)
 {
-    const struct bytes value = member_of(parameter->shape->source, "default");
+    const struct bytes value = value_member(parameter->shape->source, "default");
     struct buffer json = {0};
     struct bytes text;
     if (value.size == 0)
@@ -93,7 +93,7 @@ static enum pawl_error parameter_compile(struct shape_compiler *compiler, const 
     char text[128];
     TRY(document_resolve(&compiler->resolver, source, &source, compiler->diag));
     const struct bytes location = value_map_string(source, BYTES_LITERAL("in"));
-    const struct bytes schema = member_of(source, "schema");
+    const struct bytes schema = value_member(source, "schema");
     TRY(text_keep(compiler, value_map_string(source, BYTES_LITERAL("name")), &parameter->name));
     if (!list_has("path,query,header", location) || schema.size == 0)
         return diag_fail(compiler->diag, PAWL_E_INVALID,
@@ -120,8 +120,8 @@ static enum pawl_error parameter_compile(struct shape_compiler *compiler, const 
 static enum pawl_error parameters_compile(struct shape_compiler *compiler, struct bytes path_item,
                                           struct operation *operation)
 {
-    struct members lists[] = {members_of(member_of(path_item, "parameters")),
-                              members_of(member_of(operation->source, "parameters"))};
+    struct members lists[] = {members_of(value_member(path_item, "parameters")),
+                              members_of(value_member(operation->source, "parameters"))};
     struct parameter *parameters =
         arena_array(compiler->arena, lists[0].count + lists[1].count + 1, sizeof *parameters);
     if (parameters == NULL)
@@ -165,13 +165,13 @@ static enum pawl_error operation_compile(struct shape_compiler *compiler,
                                          const struct members *path, struct operation *operation)
 {
     const struct bytes id = value_map_string(operation->source, BYTES_LITERAL("operationId"));
-    const struct bytes security = member_of(operation->source, "security");
+    const struct bytes security = value_member(operation->source, "security");
     struct bytes body;
     if (id.size == 0 || !bytes_have_prefix(path->key, BYTES_LITERAL("/")))
         return diag_fail(compiler->diag, PAWL_E_INVALID, "it needs an operationId and a path");
     TRY(text_keep(compiler, id, &operation->id));
     TRY(text_keep(compiler, path->key, &operation->path));
-    struct members tags = members_of(member_of(operation->source, "tags"));
+    struct members tags = members_of(value_member(operation->source, "tags"));
     if (members_next(&tags))
         (void)value_string(tags.value, &operation->tag);
     operation->is_public = security.size > 0 && members_of(security).count == 0;
@@ -182,7 +182,7 @@ static enum pawl_error operation_compile(struct shape_compiler *compiler,
         value_map_is_true(operation->source, BYTES_LITERAL("x-large-values"));
     TRY(parameters_compile(compiler, path->value, operation));
     TRY(segments_compile(compiler, operation));
-    TRY(document_resolve(&compiler->resolver, member_of(operation->source, "requestBody"), &body,
+    TRY(document_resolve(&compiler->resolver, value_member(operation->source, "requestBody"), &body,
                          compiler->diag));
     operation->needs_body = value_map_is_true(body, BYTES_LITERAL("required"));
     TRY(contents_compile(compiler, body, &operation->bodies, &operation->body_count));
@@ -213,7 +213,7 @@ enum pawl_error api_init(struct api *api, const struct fragment *fragments, stru
     struct shape_compiler compiler = {.resolver = {.document = api->document, .arena = &api->arena},
                                       .arena = &api->arena,
                                       .diag = &why};
-    const struct members paths = members_of(member_of(api->document, "paths"));
+    const struct members paths = members_of(value_member(api->document, "paths"));
     for (struct members path = paths; members_next(&path);)
         count += members_of(path.value).count;
     api->operations = arena_array(&api->arena, count, sizeof *api->operations);
@@ -227,8 +227,8 @@ enum pawl_error api_init(struct api *api, const struct fragment *fragments, stru
                 return diag_fail(diag, error, "OpenAPI document: %s %.*s: %s", method_of(item.key),
                                  (int)path.key.size, (const char *)path.key.data, why.text);
         }
-    const struct bytes schemas = member_of(member_of(api->document, "components"), "schemas");
-    const struct bytes quota = member_of(schemas, "ExceededQuota");
+    const struct bytes schemas = value_member(value_member(api->document, "components"), "schemas");
+    const struct bytes quota = value_member(schemas, "ExceededQuota");
     compiler.diag = diag;
     return quota.size > 0 ? shape_compile(&compiler, quota, &api->quota) : PAWL_OK;
 }

@@ -22,9 +22,7 @@ static void write_text(struct buffer *out, const char *text)
 
 static uint64_t read_number(struct bytes map, const char *key)
 {
-    int64_t number = 0;
-    (void)value_integer(value_map_part(map, bytes_string(key)), &number);
-    return (uint64_t)number;
+    return (uint64_t)value_member_integer(map, key);
 }
 
 static void write_fence(struct buffer *out, struct bytes parts)

@@ -55,7 +55,7 @@ static enum pawl_error flatten(struct shape_compiler *compiler, struct bytes sch
 {
     struct buffer out = {0};
     TRY(document_resolve(&compiler->resolver, schema, &schema, compiler->diag));
-    for (struct members at = members_of(member_of(schema, "allOf")); members_next(&at);)
+    for (struct members at = members_of(value_member(schema, "allOf")); members_next(&at);)
         TRY(flatten(compiler, at.value, merged));
     if (merged->size == 0) {
         *merged = schema;
@@ -69,7 +69,7 @@ static enum pawl_error flatten(struct shape_compiler *compiler, struct bytes sch
 
 static double bound_of(struct bytes schema, const char *keyword, double otherwise)
 {
-    struct value_cursor cursor = value_cursor_of(member_of(schema, keyword));
+    struct value_cursor cursor = value_cursor_of(value_member(schema, keyword));
     struct value_head head;
     if (cursor.at == cursor.end || value_next(&cursor, &head) != PAWL_OK)
         return otherwise;
@@ -103,8 +103,8 @@ static enum pawl_error type_compile(struct shape_compiler *compiler, struct shap
     shape->size_max = (uint32_t)bound_of(source, types[shape->type].size_max, UINT32_MAX);
     shape->is_nullable = value_map_is_true(source, BYTES_LITERAL("nullable"));
     shape->has_unique_items = value_map_is_true(source, BYTES_LITERAL("uniqueItems"));
-    shape->choices = member_of(source, "enum");
-    shape->required = member_of(source, "required");
+    shape->choices = value_member(source, "enum");
+    shape->required = value_member(source, "required");
     shape->pattern = value_map_string(source, BYTES_LITERAL("pattern"));
     struct regex_budget budget = {.arena = compiler->arena, .steps = UINT32_MAX};
     return shape->pattern.size > 0
@@ -123,7 +123,7 @@ static bool list_holds(struct bytes list, struct bytes wanted)
 
 static enum pawl_error properties_compile(struct shape_compiler *compiler, struct shape *shape)
 {
-    struct members at = members_of(member_of(shape->source, "properties"));
+    struct members at = members_of(value_member(shape->source, "properties"));
     struct shape_property *property = arena_array(compiler->arena, at.count + 1, sizeof *property);
     if (property == NULL)
         return no_memory(compiler);
@@ -136,7 +136,7 @@ static enum pawl_error properties_compile(struct shape_compiler *compiler, struc
         property->is_required = list_holds(shape->required, at.key);
         TRY(shape_compile(compiler, at.value, &property->shape));
     }
-    const struct bytes additional = member_of(shape->source, "additionalProperties");
+    const struct bytes additional = value_member(shape->source, "additionalProperties");
     bool is_open = true;
     const bool is_flag = value_boolean(additional, &is_open);
     shape->is_closed = !is_open;
@@ -147,9 +147,9 @@ static enum pawl_error properties_compile(struct shape_compiler *compiler, struc
 
 static enum pawl_error alternatives_compile(struct shape_compiler *compiler, struct shape *shape)
 {
-    shape->is_exclusive = member_of(shape->source, "oneOf").size > 0;
+    shape->is_exclusive = value_member(shape->source, "oneOf").size > 0;
     struct members at =
-        members_of(member_of(shape->source, shape->is_exclusive ? "oneOf" : "anyOf"));
+        members_of(value_member(shape->source, shape->is_exclusive ? "oneOf" : "anyOf"));
     const struct shape **alternatives = arena_array(compiler->arena, at.count + 1, sizeof(void *));
     if (alternatives == NULL)
         return no_memory(compiler);
@@ -164,8 +164,8 @@ static enum pawl_error extensions_compile(struct shape_compiler *compiler, struc
 {
     static const char *const conversions[] = {"", "verbatim", "seconds", "fence"};
     const struct bytes name = value_map_string(shape->source, BYTES_LITERAL("x-convert"));
-    shape->renamed_values = member_of(shape->source, "x-values");
-    shape->dropped_fields = member_of(shape->source, "x-dropped");
+    shape->renamed_values = value_member(shape->source, "x-values");
+    shape->dropped_fields = value_member(shape->source, "x-dropped");
     while (!text_is(name, conversions[shape->conversion]))
         if (shape->conversion++ == SHAPE_CONVERT_FENCE)
             return diag_fail(compiler->diag, PAWL_E_INVALID, "unknown x-convert %.*s", SHOWN(name));
@@ -204,7 +204,7 @@ enum pawl_error shape_compile(struct shape_compiler *compiler, struct bytes sche
     TRY(extensions_compile(compiler, shape));
     TRY(properties_compile(compiler, shape));
     TRY(alternatives_compile(compiler, shape));
-    const struct bytes items = member_of(shape->source, "items");
+    const struct bytes items = value_member(shape->source, "items");
     if (items.size > 0)
         TRY(shape_compile(compiler, items, &shape->items));
     *shape_out = shape;

@@ -88,7 +88,7 @@ static void on_created(struct request *request, struct pawl_answer *answer)
     const struct counted map = counted_map(&out);
     pack_pair_string(&out, "name", value_map_string(answer_value(answer), BYTES_LITERAL("name")));
     pack_text(&out, "expiresAt");
-    pack_value(&out, member_of(answer_value(answer), "expiresAt"));
+    pack_value(&out, value_member(answer_value(answer), "expiresAt"));
     pack_secrets(creation, &out);
     counted_close(map);
     request_reply_take(request, 201, &out);
@@ -166,9 +166,9 @@ static const char *groups_join(struct request *request)
 {
     size_t count, size = 0;
     const char **groups = body_texts(request, "groups", &count);
-    char *text = count > 0
-                     ? request_alloc(request, 2 * member_of(request->body, "groups").size + count)
-                     : NULL;
+    char *text =
+        count > 0 ? request_alloc(request, 2 * value_member(request->body, "groups").size + count)
+                  : NULL;
     for (size_t i = 0; text != NULL && i < count; i++) {
         text[size++] = '"';
         for (const char *at = groups[i]; *at != '\0'; at++) {
@@ -187,7 +187,7 @@ void route_create_credential(struct request *request)
     struct creation *creation = start_creation(request);
     if (creation == NULL)
         return;
-    for (struct members at = members_of(member_of(request->body, "permissions"));
+    for (struct members at = members_of(value_member(request->body, "permissions"));
          members_next(&at);) {
         struct bytes text = {NULL, 0};
         (void)value_string(at.value, &text);
@@ -254,7 +254,7 @@ static void on_revoked(struct request *request, struct pawl_answer *answer)
     bool is_revoked;
     if (request_relay_error(request, answer))
         return;
-    if (value_boolean(member_of(answer_value(answer), "revoked"), &is_revoked) && !is_revoked)
+    if (value_boolean(value_member(answer_value(answer), "revoked"), &is_revoked) && !is_revoked)
         request_add_header(request, "Pawl-Revoked", "false");
     request_relay(request, answer);
 }

@@ -13,7 +13,7 @@ static void on_cluster_status(struct request *request, struct pawl_answer *answe
     if (request_relay_error(request, answer))
         return;
     statuses_split(answer_value(answer), &statuses);
-    if (member_of(statuses.at[0], "members").size == 0) {
+    if (value_member(statuses.at[0], "members").size == 0) {
         route_fail(request, PAWL_E_NOT_BOOTSTRAPPED);
         return;
     }

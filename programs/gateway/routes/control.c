@@ -13,7 +13,7 @@ static const char *options_of(struct request *request)
     struct buffer packed = {0};
     const struct counted options = counted_map(&packed);
     for (const struct repair_option *each = repair_options; each->name != NULL; each++)
-        pack_optional_value(&packed, each->name, member_of(request->body, each->name));
+        pack_optional_value(&packed, each->name, value_member(request->body, each->name));
     pack_optional_flag(&packed, "onlyThese", request_flag(request, "onlyThese"));
     pack_optional_string(&packed, "startedRun",
                          bytes_string(request_text(request, "Pawl-Started-Run")));
@@ -92,7 +92,7 @@ static void reply_resolution(struct request *request)
     pack_array(&out, resolution->rejected_count);
     buffer_append(&out, resolution->rejections.data, resolution->rejections.size);
     pack_text(&out, "next");
-    pack_value(&out, member_of(resolution->page, "next"));
+    pack_value(&out, value_member(resolution->page, "next"));
     counted_close(answer);
     request_reply_take(request, 200, &out);
 }
@@ -196,7 +196,7 @@ static void on_incidents_listed(struct request *request, struct pawl_answer *ans
     const char *operation = body_text(request, "resolution");
     resolution->control = control_of(request, operation != NULL ? operation : "");
     resolution->page = request_keep(request, answer_value(answer));
-    resolution->incident = members_of(member_of(resolution->page, "incidents"));
+    resolution->incident = members_of(value_member(resolution->page, "incidents"));
     resolve_next(request);
 }
 
@@ -231,10 +231,11 @@ static enum pawl_error check_batch(const struct pawl_batch *batch, struct bytes 
         return diag_fail(diag, PAWL_E_INVALID, "'event' applies only to the operation signal");
     if (has_children && batch->asks != PAWL_ACT_DELETE)
         return diag_fail(diag, PAWL_E_INVALID, "'children' applies only to the operation delete");
-    if (is_migration && member_of(body, "version").size == 0)
+    if (is_migration && value_member(body, "version").size == 0)
         return diag_fail(diag, PAWL_E_INVALID, "the operation migrate requires 'version'");
-    if (!is_migration && (member_of(body, "version").size > 0 ||
-                          member_of(body, "input").size > 0 || member_of(body, "taskMap").size > 0))
+    if (!is_migration &&
+        (value_member(body, "version").size > 0 || value_member(body, "input").size > 0 ||
+         value_member(body, "taskMap").size > 0))
         return diag_fail(diag, PAWL_E_INVALID,
                          "'version', 'taskMap' and 'input' apply only to the operation migrate");
     return PAWL_OK;

@@ -52,16 +52,16 @@ static void pack_quota(struct bytes body, struct buffer *out)
                                            {"maxEventBytes", "events"},
                                            {"startBurst", "burst"}};
     const struct counted map = counted_map(out);
-    if (member_of(body, "maxStarts").size > 0)
+    if (value_member(body, "maxStarts").size > 0)
         pack_start_rate(body, out);
-    if (member_of(body, "dedupMs").size > 0) {
+    if (value_member(body, "dedupMs").size > 0) {
         pack_text(out, "dedup");
         pack_map(out, 1);
         pack_pair_unsigned(out, "milliseconds",
                            (uint64_t)request_member_integer(body, "dedupMs", 0));
     }
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        const struct bytes value = member_of(body, names[i][0]);
+        const struct bytes value = value_member(body, names[i][0]);
         if (value.size == 0)
             continue;
         pack_text(out, names[i][1]);
@@ -74,8 +74,9 @@ void route_set_quota(struct request *request)
 {
     const struct bytes body = request->body;
     struct buffer settings = {0};
-    if (member_of(body, "maxStarts").size == 0 &&
-        (member_of(body, "startWindowMs").size > 0 || member_of(body, "startBurst").size > 0)) {
+    if (value_member(body, "maxStarts").size == 0 &&
+        (value_member(body, "startWindowMs").size > 0 ||
+         value_member(body, "startBurst").size > 0)) {
         request_fail(request, PAWL_E_INVALID,
                      "'startWindowMs' and 'startBurst' require 'maxStarts'");
         return;

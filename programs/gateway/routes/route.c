@@ -24,7 +24,7 @@ const char *body_json(struct request *request, const char *key)
 
 const char **body_texts(struct request *request, const char *key, size_t *count_out)
 {
-    struct members at = members_of(member_of(request->body, key));
+    struct members at = members_of(value_member(request->body, key));
     const char **texts = request_alloc(request, (at.count + 1) * sizeof *texts);
     *count_out = 0;
     while (texts != NULL && members_next(&at)) {
@@ -90,7 +90,7 @@ void route_relay_item(struct request *request, struct pawl_answer *answer, const
 {
     if (request_relay_error(request, answer))
         return;
-    struct members items = members_of(member_of(answer_value(answer), key));
+    struct members items = members_of(value_member(answer_value(answer), key));
     if (members_next(&items))
         request_reply(request, 200, items.value);
     else

@@ -28,7 +28,7 @@ static void on_schedule(struct request *request, struct pawl_answer *answer)
     if (request_relay_error(request, answer))
         return;
 
-    struct members items = members_of(member_of(answer_value(answer), "schedules"));
+    struct members items = members_of(value_member(answer_value(answer), "schedules"));
     while (members_next(&items))
         if (has_name(items.value, name)) {
             request_reply(request, 200, items.value);

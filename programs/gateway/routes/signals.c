@@ -54,7 +54,7 @@ static void on_reply(struct request *request, struct pawl_answer *answer)
     if (error == PAWL_OK && wait_s > 0)
         request_add_header(request, "Preference-Applied", text);
     if (error == PAWL_OK)
-        conclude(request, member_of(answer_value(answer), "reply"));
+        conclude(request, value_member(answer_value(answer), "reply"));
     else if (pawl_error_is_retryable(error))
         stop_waiting(request);
     else

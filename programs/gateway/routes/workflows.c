@@ -61,7 +61,7 @@ static void reply_search(struct request *request, struct bytes last_page)
         buffer_append(&out, search->workflows.data, search->workflows.size);
     }
     pack_text(&out, "next");
-    pack_value(&out, member_of(last_page, "next"));
+    pack_value(&out, value_member(last_page, "next"));
     pack_text(&out, "scans");
     pack_bool(&out, value_map_is_true(last_page, BYTES_LITERAL("scans")));
     if (search->warning.size > 0)
@@ -80,7 +80,7 @@ static void on_chunk(struct request *request, struct pawl_answer *answer)
     if (search->call_count++ == 0)
         search->warning = request_keep(request, value_map_string(page, BYTES_LITERAL("note")));
     search->count += (uint64_t)request_member_integer(page, "count", 0);
-    for (struct members at = members_of(member_of(page, "instances")); members_next(&at);) {
+    for (struct members at = members_of(value_member(page, "instances")); members_next(&at);) {
         pack_value(&search->workflows, at.value);
         search->count++;
         search->list.limit--;

@@ -136,7 +136,7 @@ static enum pawl_error call_route(struct exchange *call, struct route *route_out
 static void call_run(struct exchange *call, struct bytes item, struct share_claim *share)
 {
     struct request *request = &call->request;
-    const struct bytes value = member_of(item, "body");
+    const struct bytes value = value_member(item, "body");
     char prefer[32];
     snprintf(prefer, sizeof prefer, "wait=%u",
              (unsigned)(request_member_integer(item, "waitMs", 0) + 999) / 1000);
@@ -167,7 +167,7 @@ static void call_run(struct exchange *call, struct bytes item, struct share_clai
 void service_calls(struct request *request)
 {
     struct exchange *parent = exchange_of(request);
-    struct members items = members_of(member_of(request->body, "calls"));
+    struct members items = members_of(value_member(request->body, "calls"));
     struct calls *calls = request_alloc(request, sizeof *calls + items.count * sizeof *calls->each);
     if (calls == NULL) {
         request_fail_with(request, &(struct problem){.error = PAWL_E_NO_MEMORY});

@@ -120,7 +120,7 @@ static bool is_seen(const struct position *seen, const struct position *event)
 
 static bool has_index(struct bytes page, const char *key)
 {
-    return value_kind_of(member_of(page, key)) != VALUE_NULL;
+    return value_kind_of(value_member(page, key)) != VALUE_NULL;
 }
 
 static void wait_end(struct request *request)
@@ -141,7 +141,7 @@ static void page_answered(struct request *request, struct pawl_answer *answer)
     const uint32_t wait_ms = request_wait_ms(request);
     if (request_relay_error(request, answer))
         return;
-    if (wait_ms == 0 || members_of(member_of(page, "events")).count > 0 ||
+    if (wait_ms == 0 || members_of(value_member(page, "events")).count > 0 ||
         has_index(page, "missingUpTo") || has_index(page, "setBackTo")) {
         request_reply(request, 200, page);
         return;
@@ -167,7 +167,8 @@ static void notice_write(struct request *request, const char *name, struct bytes
     text_append(out, "\ndata: {\"");
     text_append(out, public_key);
     text_append(out, "\":");
-    reply_project(request, property_shape(feed->page_shape, public_key), member_of(page, key), out);
+    reply_project(request, property_shape(feed->page_shape, public_key), value_member(page, key),
+                  out);
     text_append(out, "}\n\n");
 }
 
@@ -180,7 +181,7 @@ static void page_write(struct request *request, struct bytes page)
     notice_write(request, "restored", page, "setBackTo", "restoredToIndex");
     notice_write(request, "gap", page, "missingUpTo", "missingUpToIndex");
     cursor_set(feed, next);
-    for (struct members at = members_of(member_of(page, "events")); members_next(&at);) {
+    for (struct members at = members_of(value_member(page, "events")); members_next(&at);) {
         const struct bytes id = value_map_string(at.value, BYTES_LITERAL("id"));
         struct bytes rest = id;
         struct position position = {0};

@@ -86,7 +86,7 @@ static void page_take(struct request *request, struct bytes page)
 {
     struct follower *follower = request->state;
     struct exchange *exchange = exchange_of(request);
-    struct members events = members_of(member_of(page, "events"));
+    struct members events = members_of(value_member(page, "events"));
     const bool is_finished = value_map_is_true(page, BYTES_LITERAL("finished"));
 
     /* An EventSource reconnects after the result, and only this status stops it. */

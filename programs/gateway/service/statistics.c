@@ -27,7 +27,7 @@ static void report_relay(void *user, enum pawl_error error, const char *detail, 
 {
     struct pending *pending = user;
     if (pending->request != NULL && error == PAWL_OK)
-        request_reply(pending->request, 200, member_of(reply, "report"));
+        request_reply(pending->request, 200, value_member(reply, "report"));
     else if (pending->request != NULL)
         request_fail(pending->request, error == PAWL_E_INVALID ? error : PAWL_E_NOT_READY, "%s",
                      detail);
@@ -88,7 +88,8 @@ static void permission_checked(struct request *request, struct pawl_answer *answ
         request_fail(request, PAWL_E_UNSUPPORTED,
                      "this gateway has no statistics reader; start one, and give the gateway the "
                      "settings 'stats' and 'stats-key'");
-    else if (name != NULL && members_of(member_of(answer_value(answer), "definitions")).count == 0)
+    else if (name != NULL &&
+             members_of(value_member(answer_value(answer), "definitions")).count == 0)
         request_fail(request, PAWL_E_NOT_FOUND, "there is no definition '%s' in the namespace '%s'",
                      name, request->namespace_name);
     else

@@ -26,7 +26,7 @@ static bool has_failed(struct bytes result)
 
 static void member_copy(struct bytes map, const char *key, struct buffer *out)
 {
-    const struct bytes value = member_of(map, key);
+    const struct bytes value = value_member(map, key);
     pack_text(out, key);
     pack_value(out, value.size > 0 ? value : value_null);
 }
@@ -41,7 +41,7 @@ static struct reason failure_reason(struct request *request, struct bytes result
 
 static void failure_reply(struct request *request, struct bytes result)
 {
-    const struct bytes fault = member_of(result, "fault");
+    const struct bytes fault = value_member(result, "fault");
     const bool has_error = value_kind_of(fault) == VALUE_MAP;
     struct bytes reason = value_map_string(fault, BYTES_LITERAL("detail"));
     struct buffer members = {0};
@@ -170,11 +170,11 @@ static void started_pack(const struct request *request, struct bytes status, str
                          struct buffer *out)
 {
     const struct bytes started = *(const struct bytes *)request->state;
-    const char *ending = text_is(status, "completed")                             ? "output"
-                         : value_kind_of(member_of(result, "fault")) == VALUE_MAP ? "fault"
-                                                                                  : NULL;
+    const char *ending = text_is(status, "completed")                                ? "output"
+                         : value_kind_of(value_member(result, "fault")) == VALUE_MAP ? "fault"
+                                                                                     : NULL;
     const bool is_queued = value_map_is_true(started, BYTES_LITERAL("queued"));
-    const bool has_replaced = member_of(started, "replacedRun").size > 0;
+    const bool has_replaced = value_member(started, "replacedRun").size > 0;
     const struct counted map = counted_map(out);
     pack_pair_string(out, "namespace", bytes_string(request->namespace_name));
     member_copy(started, "workflowId", out);
@@ -184,7 +184,7 @@ static void started_pack(const struct request *request, struct bytes status, str
     pack_bool(out, value_map_is_true(started, BYTES_LITERAL("existing")));
     if (is_queued)
         member_copy(started, "queued", out);
-    if (member_of(started, "startAt").size > 0)
+    if (value_member(started, "startAt").size > 0)
         member_copy(started, "startAt", out);
     if (has_replaced)
         member_copy(started, "replacedRun", out);
@@ -210,7 +210,7 @@ static void started_conclude(struct request *request, struct bytes status, struc
 static struct bytes open_status(struct bytes started)
 {
     const bool waits = value_map_is_true(started, BYTES_LITERAL("queued")) ||
-                       member_of(started, "startAt").size > 0;
+                       value_member(started, "startAt").size > 0;
     return waits ? BYTES_LITERAL("waiting") : BYTES_LITERAL("running");
 }
 
@@ -300,12 +300,13 @@ static struct bytes options_of(struct request *request, struct bytes input)
 
 void service_start(struct request *request)
 {
-    const struct bytes input = member_of(request->body, "input"), body = options_of(request, input);
+    const struct bytes input = value_member(request->body, "input"),
+                       body = options_of(request, input);
     const struct bytes conflict = value_map_string(body, BYTES_LITERAL("onConflict"));
     const struct bytes reuse = value_map_string(body, BYTES_LITERAL("onReuse"));
     uint64_t start_at_us = 0;
     const char *time_problem =
-        member_of(body, "startAt").size > 0
+        value_member(body, "startAt").size > 0
             ? timestamp_parse_instant(value_map_string(body, BYTES_LITERAL("startAt")),
                                       &start_at_us)
             : NULL;

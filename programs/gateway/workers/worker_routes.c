@@ -297,7 +297,7 @@ static void relay_with_output_errors(struct request *request, struct pawl_answer
         return;
 
     const char *const *output_errors = request->state;
-    struct members results = members_of(member_of(answer_value(answer), "results"));
+    struct members results = members_of(value_member(answer_value(answer), "results"));
     struct buffer told = {0};
     pack_map(&told, 1);
     pack_text(&told, "results");
@@ -384,10 +384,10 @@ static void streams_answered(struct request *request, struct pawl_answer *answer
 static void streams_send(struct request *request)
 {
     struct pawl_remote_stream streams[PROGRESS_STEPS_MAX];
-    struct members at = members_of(member_of(request->body, "streams"));
+    struct members at = members_of(value_member(request->body, "streams"));
     size_t count = 0;
     for (; count < PROGRESS_STEPS_MAX && members_next(&at); count++) {
-        const struct bytes chunks = member_of(at.value, "chunks");
+        const struct bytes chunks = value_member(at.value, "chunks");
         streams[count] = (struct pawl_remote_stream){
             .size = sizeof *streams,
             .oldest = (uint64_t)request_member_integer(at.value, "oldest", 0),
@@ -396,7 +396,7 @@ static void streams_send(struct request *request)
             .chunks_bytes = chunks.size,
             .is_last = value_map_is_true(at.value, BYTES_LITERAL("last"))};
         const enum pawl_error error =
-            fence_read(request, member_of(at.value, "fence"), &streams[count].fence);
+            fence_read(request, value_member(at.value, "fence"), &streams[count].fence);
         if (error != PAWL_OK) {
             fail_as_diag(request, error);
             return;
@@ -408,7 +408,7 @@ static void streams_send(struct request *request)
 
 static bool has_streams(const struct request *request)
 {
-    return member_of(request->body, "streams").size > 0;
+    return value_member(request->body, "streams").size > 0;
 }
 
 static void progress_answered(struct request *request, struct pawl_answer *answer)
@@ -454,7 +454,7 @@ void route_report_progress(struct request *request)
 static enum pawl_error holder_read(struct request *request, struct restoration *source_out)
 {
     struct pawl_fence fence;
-    TRY(fence_read(request, member_of(request->body, "fence"), &fence));
+    TRY(fence_read(request, value_member(request->body, "fence"), &fence));
     source_out->is_of_step = true;
     source_out->namespace_name = bytes_string(request->namespace_name);
     source_out->fence = (struct msg_fence){.partition = fence.partition,
@@ -473,7 +473,7 @@ void route_read_step_input(struct request *request)
     struct buffer input = {0};
     enum pawl_error error = holder_read(request, &source);
     if (error == PAWL_OK)
-        error = input_reference_read(string_of(member_of(request->body, "reference")), &input,
+        error = input_reference_read(string_of(value_member(request->body, "reference")), &input,
                                      &request->diag);
 
     source.value = buffer_bytes(&input);

@@ -27,7 +27,7 @@ static struct bytes pointer_follow(struct bytes node, char *pointer)
 
 static enum pawl_error reference_resolve(const struct document *document, struct bytes *node)
 {
-    for (int count = 0; member_of(*node, "$ref").size > 0; count++) {
+    for (int count = 0; value_member(*node, "$ref").size > 0; count++) {
         const struct bytes origin = *node, text = value_map_string(*node, BYTES_LITERAL("$ref"));
         char *reference = arena_string(document->arena, text);
         if (reference == NULL)
@@ -48,9 +48,9 @@ static enum pawl_error target_add(const struct reading *reading, bool is_operati
 {
     const struct document *document = &reading->document;
     struct asyncapi *asyncapi = reading->asyncapi;
-    struct bytes bindings = member_of(channel, "bindings");
+    struct bytes bindings = value_member(channel, "bindings");
     TRY(reference_resolve(document, &bindings));
-    (void)value_string(member_of(member_of(bindings, "kafka"), "topic"), &address);
+    (void)value_string(value_member(value_member(bindings, "kafka"), "topic"), &address);
     const char *topic = arena_string(document->arena, address);
     if (topic == NULL ||
         !ARENA_RESERVE(document->arena, &asyncapi->at, &asyncapi->capacity, asyncapi->count + 1))
@@ -67,7 +67,7 @@ static enum pawl_error version_2_read(const struct reading *reading, struct node
     TRY(target_add(reading, false, channel.key, channel.value, channel.key));
     for (size_t i = 0; i < sizeof verbs / sizeof *verbs; i++) {
         struct bytes id;
-        if (value_string(member_of(member_of(channel.value, verbs[i]), "operationId"), &id))
+        if (value_string(value_member(value_member(channel.value, verbs[i]), "operationId"), &id))
             TRY(target_add(reading, true, id, channel.value, channel.key));
     }
     return PAWL_OK;
@@ -87,8 +87,8 @@ static enum pawl_error targets_read(const struct reading *reading)
     const struct bytes version = value_map_string(document->root, BYTES_LITERAL("asyncapi"));
     const bool is_version_2 = bytes_have_prefix(version, BYTES_LITERAL("2."));
     const size_t count_before = reading->asyncapi->count;
-    struct node_pairs channels = node_pairs_of(member_of(document->root, "channels"));
-    struct node_pairs operations = node_pairs_of(member_of(document->root, "operations"));
+    struct node_pairs channels = node_pairs_of(value_member(document->root, "channels"));
+    struct node_pairs operations = node_pairs_of(value_member(document->root, "operations"));
     struct node_pair pair;
     if (!is_version_2 && !bytes_have_prefix(version, BYTES_LITERAL("3.")))
         return document_fail(document, document->root,
@@ -100,7 +100,7 @@ static enum pawl_error targets_read(const struct reading *reading)
     }
     while (!is_version_2 && node_pair_next(&operations, &pair)) {
         TRY(reference_resolve(document, &pair.value));
-        TRY(version_3_add(reading, true, pair.key, member_of(pair.value, "channel")));
+        TRY(version_3_add(reading, true, pair.key, value_member(pair.value, "channel")));
     }
     if (reading->asyncapi->count == count_before)
         return document_fail(document, document->root, "the document has no channels");
@@ -131,7 +131,7 @@ enum pawl_error asyncapi_read(const struct document *mapping, struct bytes node,
 
 static struct bytes endpoint_of(struct bytes arguments)
 {
-    const struct bytes endpoint = member_of(member_of(arguments, "document"), "endpoint");
+    const struct bytes endpoint = value_member(value_member(arguments, "document"), "endpoint");
     struct bytes uri;
     return value_string(endpoint, &uri) ? uri : value_map_string(endpoint, BYTES_LITERAL("uri"));
 }
@@ -139,7 +139,7 @@ static struct bytes endpoint_of(struct bytes arguments)
 enum pawl_error asyncapi_topic(const struct asyncapi *asyncapi, struct bytes arguments,
                                const char **topic_out, struct pawl_diag *diag)
 {
-    const bool is_operation = member_of(arguments, "operation").size > 0;
+    const bool is_operation = value_member(arguments, "operation").size > 0;
     const char *kind = is_operation ? "operation" : "channel";
     const struct bytes name = value_map_string(arguments, bytes_string(kind));
     const struct bytes endpoint = endpoint_of(arguments);

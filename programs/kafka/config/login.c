@@ -96,8 +96,8 @@ enum pawl_error oauth_read(const struct document *document, struct bytes node,
     if ((oauth->token_file = document_path(document, oauth->token_file)) == NULL)
         return PAWL_E_NO_MEMORY;
     if (oauth_token_read(oauth, document->arena, &token, &diag) != PAWL_OK)
-        return document_fail(document, member_of(node, "tokenFile"), "%s", diag.text);
-    return extensions_read(document, member_of(node, "extensions"), oauth);
+        return document_fail(document, value_member(node, "tokenFile"), "%s", diag.text);
+    return extensions_read(document, value_member(node, "extensions"), oauth);
 }
 
 const char *login_warning(const struct settings *settings, const struct oauth *oauth,

@@ -11,7 +11,7 @@
 static enum pawl_error topic_read(const struct document *document, struct bytes map,
                                   const char *key, const char **topic_out)
 {
-    const struct bytes node = member_of(map, key);
+    const struct bytes node = value_member(map, key);
     if (node.size == 0)
         return PAWL_OK;
     TRY(document_text(document, node, key, topic_out));
@@ -49,7 +49,7 @@ static enum pawl_error later_rule_check(const struct document *document, struct 
                              "this rule never applies: an earlier rule for %s has no 'if'",
                              topic->name);
     for (const char *const *key = NAMES("generation", "order"); *key != NULL; key++)
-        if (member_of(entry, *key).size > 0)
+        if (value_member(entry, *key).size > 0)
             return document_fail(document, node_key(entry, *key),
                                  "'%s' applies to all of %s; move it to the topic's first rule",
                                  *key, topic->name);
@@ -62,14 +62,14 @@ static enum pawl_error format_read(const struct document *document, struct bytes
     unsigned index;
     if (word_is(value_map_string(entry, bytes_string(key)), "protobuf"))
         return document_fail(
-            document, member_of(entry, key),
+            document, value_member(entry, key),
             "Protobuf is not supported; use '%s: bytes', and decode it in a worker", key);
     TRY(document_choice(
         document, entry, key,
         NAMES("auto", "json", "avro", "text", "bytes", is_key ? "hex" : NULL, "integer"), &index));
     *format_out = (enum record_format)index;
-    if (*format_out == FORMAT_AVRO && member_of(document->root, "schemaRegistry").size == 0)
-        return document_fail(document, member_of(entry, key),
+    if (*format_out == FORMAT_AVRO && value_member(document->root, "schemaRegistry").size == 0)
+        return document_fail(document, value_member(entry, key),
                              "Avro needs 'schemaRegistry: { url: URL }' in the mapping");
     return PAWL_OK;
 }
@@ -122,7 +122,7 @@ static enum pawl_error in_read(const struct document *document, struct bytes ent
     TRY(document_require(document, entry, "a rule", "topic"));
     TRY(topic_read(document, entry, "topic", &name));
     if (strcmp(name, mapping->dead_letter_topic) == 0)
-        return document_fail(document, member_of(entry, "topic"),
+        return document_fail(document, value_member(entry, "topic"),
                              "%s is the dead-letter topic; a rejected record would loop", name);
     struct in_topic *topic = mapping_topic(mapping, name);
     if (topic == NULL) {
@@ -157,7 +157,7 @@ static enum pawl_error history_type_check(const struct document *document, struc
 static enum pawl_error selection_read(const struct document *document, struct bytes entry,
                                       const char *key, struct bytes *selection_out)
 {
-    struct bytes node = *selection_out = member_of(entry, key);
+    struct bytes node = *selection_out = value_member(entry, key);
     struct node_elements types = node_elements_of(node);
     const char *type;
     if (node.size == 0 ||
@@ -190,7 +190,7 @@ static enum pawl_error out_read(const struct document *document, struct bytes en
     if (rule->emitted.size + rule->history.size == 0)
         return document_fail(document, entry, "a rule needs 'emitted' or 'history'");
     if (strcmp(rule->topic, mapping->cursor_topic) == 0)
-        return document_fail(document, member_of(entry, "topic"),
+        return document_fail(document, value_member(entry, "topic"),
                              "%s is the cursor topic, which can hold nothing else", rule->topic);
     return PAWL_OK;
 }
@@ -238,7 +238,7 @@ static enum pawl_error rules_read(const struct document *document, const char *k
                                                           struct mapping *),
                                   struct mapping *mapping)
 {
-    struct bytes node = member_of(document->root, key);
+    struct bytes node = value_member(document->root, key);
     if (node.size > 0 && value_kind_of(node) != VALUE_ARRAY)
         return document_fail(document, node, "'%s' must be a list of rules: - topic: ...", key);
     for (struct node_elements all = node_elements_of(node); node_element_next(&all, &node);)
@@ -256,7 +256,7 @@ static enum pawl_error names_read(const struct document *document, struct mappin
     TRY(document_require(document, document->root, "the mapping", "name"));
     TRY(topic_read(document, document->root, "name", &mapping->name));
     if (strlen(mapping->name) > NAME_BYTES_MAX)
-        return document_fail(document, member_of(document->root, "name"),
+        return document_fail(document, value_member(document->root, "name"),
                              "'name' can have at most %d characters", NAME_BYTES_MAX);
     snprintf(dead_letters, size, "%s.dead-letters", mapping->name);
     snprintf(cursor, size, "%s.cursor", mapping->name);
@@ -276,19 +276,21 @@ enum pawl_error mapping_read(const char *path, struct mapping *mapping_out, stru
     struct document document;
     *mapping = (struct mapping){.arena = {.limit = HEAVY_ARENA_MAX}};
     TRY(document_read(path, &mapping->arena, &document, diag));
-    const struct bytes root = document.root, asyncapi = member_of(root, "asyncapi");
+    const struct bytes root = document.root, asyncapi = value_member(root, "asyncapi");
     TRY(document_keys(&document, root, "the mapping",
                       NAMES("name", "namespace", "kafka", "in", "out", "asyncapi",
                             "deadLetterTopic", "cursorTopic", "oauth", "schemaRegistry")));
     TRY(names_read(&document, mapping));
     TRY(document_require(&document, root, "the mapping", "kafka"));
-    TRY(settings_read(&document, member_of(root, "kafka"), &mapping->settings));
-    TRY(oauth_read(&document, member_of(root, "oauth"), &mapping->settings, &mapping->oauth));
-    TRY(registry_options_read(&document, member_of(root, "schemaRegistry"), &mapping->registry));
-    mapping->topics = arena_array(&mapping->arena, node_elements_of(member_of(root, "in")).left + 1,
-                                  sizeof *mapping->topics);
-    mapping->outs = arena_array(&mapping->arena, node_elements_of(member_of(root, "out")).left + 1,
-                                sizeof *mapping->outs);
+    TRY(settings_read(&document, value_member(root, "kafka"), &mapping->settings));
+    TRY(oauth_read(&document, value_member(root, "oauth"), &mapping->settings, &mapping->oauth));
+    TRY(registry_options_read(&document, value_member(root, "schemaRegistry"), &mapping->registry));
+    mapping->topics =
+        arena_array(&mapping->arena, node_elements_of(value_member(root, "in")).left + 1,
+                    sizeof *mapping->topics);
+    mapping->outs =
+        arena_array(&mapping->arena, node_elements_of(value_member(root, "out")).left + 1,
+                    sizeof *mapping->outs);
     if (mapping->topics == NULL || mapping->outs == NULL)
         return PAWL_E_NO_MEMORY;
     TRY(rules_read(&document, "in", in_read, mapping));

@@ -56,7 +56,7 @@ enum pawl_error registry_options_read(const struct document *document, struct by
         return PAWL_OK;
     TRY(document_keys(document, node, what, NAMES("url", "user", "password", "caFile")));
     TRY(document_require(document, node, what, "url"));
-    TRY(url_read(document, member_of(node, "url"), &options->url));
-    TRY(ca_read(document, member_of(node, "caFile"), &options->ca_file));
+    TRY(url_read(document, value_member(node, "url"), &options->url));
+    TRY(ca_read(document, value_member(node, "caFile"), &options->ca_file));
     return secret_login_parse(document, node, what, &options->user, &options->password);
 }

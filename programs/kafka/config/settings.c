@@ -34,7 +34,8 @@ static enum pawl_error value_read(const struct document *document, struct bytes 
     struct bytes text;
     bool truth;
     if (value_kind_of(node) == VALUE_MAP &&
-        (!setting->is_secret || member_of(node, "file").size + member_of(node, "env").size > 0))
+        (!setting->is_secret ||
+         value_member(node, "file").size + value_member(node, "env").size > 0))
         return secret_source_parse(document, node, setting->name, &source, &setting->value);
     if (value_string(node, &text)) {
         if (bytes_have_prefix(text, BYTES_LITERAL("${")))
@@ -129,7 +130,7 @@ enum pawl_error settings_read(const struct document *document, struct bytes node
     rd_kafka_conf_destroy(trial);
     TRY(error);
     *settings_out = settings;
-    return member_of(node, "metadata.broker.list").size > 0
+    return value_member(node, "metadata.broker.list").size > 0
                ? PAWL_OK
                : document_require(document, node, "'kafka'", "bootstrap.servers");
 }

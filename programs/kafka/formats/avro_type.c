@@ -110,14 +110,14 @@ static enum pawl_error member_parse(struct parser *parser, const struct avro_typ
     struct bytes name;
     if (parent->kind == AVRO_UNION)
         return type_parse(parser, node, space, &member->type);
-    if (!value_string(parent->kind == AVRO_ENUM ? node : member_of(node, "name"), &name))
+    if (!value_string(parent->kind == AVRO_ENUM ? node : value_member(node, "name"), &name))
         return attribute_fail(parser, parent->name, "has a field or a symbol without a name");
     member->name = bytes_of(arena_string(parser->arena, name), name.size);
     if (member->name.data == NULL)
         return PAWL_E_NO_MEMORY;
     if (parent->kind == AVRO_ENUM)
         return PAWL_OK;
-    node = member_of(node, "type");
+    node = value_member(node, "type");
     return node.size > 0 ? type_parse(parser, node, space, &member->type)
                          : attribute_fail(parser, name, "has no type");
 }
@@ -140,7 +140,7 @@ static enum pawl_error members_parse(struct parser *parser, struct bytes list, s
 static enum pawl_error decimal_parse(const struct parser *parser, struct bytes node,
                                      struct avro_type *type)
 {
-    const struct bytes given = member_of(node, "scale");
+    const struct bytes given = value_member(node, "scale");
     int64_t scale = 0;
     type->is_decimal = bytes_equal(value_map_string(node, BYTES_LITERAL("logicalType")),
                                    BYTES_LITERAL("decimal")) &&
@@ -160,18 +160,18 @@ static enum pawl_error attributes_parse(struct parser *parser, struct bytes node
     if (kind == AVRO_UNION)
         return members_parse(parser, node, space, type);
     if (kind == AVRO_RECORD || kind == AVRO_ENUM)
-        return members_parse(parser, member_of(node, kind == AVRO_ENUM ? "symbols" : "fields"),
+        return members_parse(parser, value_member(node, kind == AVRO_ENUM ? "symbols" : "fields"),
                              namespace_of(type->name), type);
     if (kind == AVRO_ARRAY || kind == AVRO_MAP) {
         type->member_count = 1;
         type->members = ARENA_NEW(parser->arena, struct avro_member);
         if (type->members == NULL)
             return PAWL_E_NO_MEMORY;
-        return type_parse(parser, member_of(node, kind == AVRO_MAP ? "values" : "items"), space,
+        return type_parse(parser, value_member(node, kind == AVRO_MAP ? "values" : "items"), space,
                           &type->members->type);
     }
     if (kind == AVRO_FIXED &&
-        (!value_integer(member_of(node, "size"), &type->size) || type->size < 0))
+        (!value_integer(value_member(node, "size"), &type->size) || type->size < 0))
         return attribute_fail(parser, type->name, "has a missing or negative size");
     return kind == AVRO_FIXED || kind == AVRO_BYTES ? decimal_parse(parser, node, type) : PAWL_OK;
 }
@@ -196,7 +196,7 @@ static enum pawl_error definition_parse(struct parser *parser, enum avro_kind ki
     struct bytes own_space;
     if (name.size == 0)
         return attribute_fail(parser, bytes_string(kind_names[kind]), "needs a name");
-    if (value_string(member_of(node, "namespace"), &own_space))
+    if (value_string(value_member(node, "namespace"), &own_space))
         space = own_space;
     TRY(name_resolve(parser, name, space, false, &named));
     *type_out = &named->type;
@@ -232,7 +232,7 @@ static enum pawl_error type_parse(struct parser *parser, struct bytes node, stru
     struct named_type *named;
     struct bytes word;
     if (value_kind_of(node) != VALUE_ARRAY) {
-        if (!value_string(is_object ? member_of(node, "type") : node, &word) || word.size == 0)
+        if (!value_string(is_object ? value_member(node, "type") : node, &word) || word.size == 0)
             return diag_fail(parser->diag, PAWL_E_INVALID,
                              "a type must be a name, a list, or an object whose 'type' is a name");
         if (!kind_find(word, is_object, &kind)) {

@@ -159,7 +159,7 @@ static struct bytes base64_decode(struct bytes text, struct arena *arena)
 static void data_encode(struct bytes event, struct arena *arena, struct message *message)
 {
     struct bytes type = value_map_string(event, BYTES_LITERAL("datacontenttype")), data, text;
-    if (value_string(member_of(event, "data_base64"), &text)) {
+    if (value_string(value_member(event, "data_base64"), &text)) {
         message->value = base64_decode(text, arena);
         type = type.size > 0 ? type : BYTES_LITERAL("application/octet-stream");
     } else if (node_get(event, "data", &data)) {

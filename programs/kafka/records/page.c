@@ -15,11 +15,6 @@ struct exporting {
     struct counted event_map; /* open between event_begin and event_end */
 };
 
-static struct bytes text_of(struct bytes map, const char *key)
-{
-    return value_map_string(map, bytes_string(key));
-}
-
 /* Starts an event with the required attributes. `definition` may be empty. */
 static void event_begin(struct exporting *exporting, struct bytes id, struct bytes definition,
                         const char *type_prefix, struct bytes type)
@@ -62,7 +57,7 @@ static enum pawl_error gap_export(struct exporting *exporting, struct bytes page
                                   const char *reason, const char *member, int64_t index)
 {
     const struct mapping *mapping = exporting->mapping;
-    const struct bytes next = text_of(page, "next");
+    const struct bytes next = value_member_string(page, "next");
     const uint8_t *cluster = next.size > 0 ? memchr(next.data, '-', next.size) : NULL;
     char id[128];
     snprintf(id, sizeof id, "%s-%lld%.*s", reason, (long long)index,
@@ -88,11 +83,11 @@ static enum pawl_error gaps_export(struct exporting *exporting, struct bytes pag
                                    uint64_t reported_index)
 {
     int64_t index;
-    if (value_integer(member_of(page, "setBackTo"), &index)) {
+    if (value_integer(value_member(page, "setBackTo"), &index)) {
         TRY(gap_export(exporting, page, "restored", "restoredToIndex", index));
         reported_index = 0;
     }
-    if (!value_integer(member_of(page, "missingUpTo"), &index))
+    if (!value_integer(value_member(page, "missingUpTo"), &index))
         return PAWL_OK;
     exporting->exports->missing_index = (uint64_t)index;
     return (uint64_t)index == reported_index
@@ -106,12 +101,13 @@ static enum pawl_error gaps_export(struct exporting *exporting, struct bytes pag
 static enum pawl_error emitted_export(struct exporting *exporting, const char *topic,
                                       struct bytes history)
 {
-    struct export export = {topic, text_of(history, "workflowId"), member_of(history, "value"),
-                            false};
+    struct export export = {topic, value_member_string(history, "workflowId"),
+                            value_member(history, "value"), false};
     if (value_kind_of(export.event) != VALUE_MAP) {
-        event_begin(exporting, text_of(history, "detail"), text_of(history, "definition"), "",
-                    text_of(history, "type"));
-        pack_pair_string(&exporting->event, "time", text_of(history, "time"));
+        event_begin(exporting, value_member_string(history, "detail"),
+                    value_member_string(history, "definition"), "",
+                    value_member_string(history, "type"));
+        pack_pair_string(&exporting->event, "time", value_member_string(history, "time"));
         export.event = event_end(exporting);
         export.is_data_omitted = true;
     }
@@ -121,12 +117,13 @@ static enum pawl_error emitted_export(struct exporting *exporting, const char *t
 static enum pawl_error history_export(struct exporting *exporting, const char *topic,
                                       struct bytes history)
 {
-    const struct bytes workflow_id = text_of(history, "workflowId");
-    const struct bytes type = names_standard(API_HistoryEventType, text_of(history, "event"));
-    event_begin(exporting, text_of(history, "id"), text_of(history, "definition"), "pawl.history.",
-                type);
+    const struct bytes workflow_id = value_member_string(history, "workflowId");
+    const struct bytes type =
+        names_standard(API_HistoryEventType, value_member_string(history, "event"));
+    event_begin(exporting, value_member_string(history, "id"),
+                value_member_string(history, "definition"), "pawl.history.", type);
     pack_pair_string(&exporting->event, "subject", workflow_id);
-    pack_pair_string(&exporting->event, "time", text_of(history, "time"));
+    pack_pair_string(&exporting->event, "time", value_member_string(history, "time"));
     pack_text(&exporting->event, "data");
     names_convert(API_FeedEvent, history, &exporting->event);
     return export_add(exporting, (struct export){topic, workflow_id, event_end(exporting), false});
@@ -134,14 +131,14 @@ static enum pawl_error history_export(struct exporting *exporting, const char *t
 
 static enum pawl_error rules_apply(struct exporting *exporting, struct bytes history)
 {
-    const struct bytes kind = text_of(history, "event");
+    const struct bytes kind = value_member_string(history, "event");
     for (size_t i = 0; i < exporting->mapping->out_count; i++) {
         const struct out_rule *rule = &exporting->mapping->outs[i];
-        if (rule->definition != NULL &&
-            !bytes_equal(bytes_string(rule->definition), text_of(history, "definition")))
+        if (rule->definition != NULL && !bytes_equal(bytes_string(rule->definition),
+                                                     value_member_string(history, "definition")))
             continue;
         if (bytes_equal(kind, BYTES_LITERAL("event-emitted")) &&
-            selection_has(rule->emitted, text_of(history, "type")))
+            selection_has(rule->emitted, value_member_string(history, "type")))
             TRY(emitted_export(exporting, rule->topic, history));
         if (rule_has_history(rule, kind))
             TRY(history_export(exporting, rule->topic, history));
@@ -157,7 +154,7 @@ enum pawl_error page_export(const struct mapping *mapping, const char *namespace
                                   .namespace_name = namespace_name,
                                   .arena = arena,
                                   .exports = exports_out};
-    struct node_elements events = node_elements_of(member_of(page, "events"));
+    struct node_elements events = node_elements_of(value_member(page, "events"));
     struct bytes history;
     *exports_out = (struct exports){0};
     enum pawl_error error = gaps_export(&exporting, page, reported_index);

@@ -68,9 +68,9 @@ static enum pawl_error response_read(struct download *download, long status,
     buffer_done(&value);
     if (answer_out->data == NULL || download->response.is_failed)
         return PAWL_E_NO_MEMORY;
-    if (status == HTTP_OK && value_kind_of(member_of(*answer_out, "schema")) == VALUE_STRING)
+    if (status == HTTP_OK && value_kind_of(value_member(*answer_out, "schema")) == VALUE_STRING)
         return PAWL_OK;
-    (void)value_integer(member_of(*answer_out, "error_code"), &code);
+    (void)value_integer(value_member(*answer_out, "error_code"), &code);
     if (status == HTTP_NOT_FOUND &&
         (code == SUBJECT_NOT_FOUND || code == VERSION_NOT_FOUND || code == SCHEMA_NOT_FOUND))
         return diag_fail(&download->cause, PAWL_E_NOT_FOUND, "the registry does not have %s",
@@ -103,7 +103,7 @@ static enum pawl_error reference_url(struct download *download, struct bytes ref
 {
     const struct bytes subject = value_map_string(reference, BYTES_LITERAL("subject"));
     int64_t version;
-    if (subject.size == 0 || !value_integer(member_of(reference, "version"), &version))
+    if (subject.size == 0 || !value_integer(value_member(reference, "version"), &version))
         return diag_fail(&download->cause, PAWL_E_INVALID, "a reference has no subject or version");
     const size_t size = strlen(download->options->url) + 3 * subject.size + 64;
     char *url = arena_alloc(&download->scratch, size);
@@ -129,7 +129,7 @@ static bool was_requested(const struct download *download, const char *url)
 
 static enum pawl_error texts_collect(struct download *download, struct bytes answer)
 {
-    struct node_elements all = node_elements_of(member_of(answer, "references"));
+    struct node_elements all = node_elements_of(value_member(answer, "references"));
     for (struct bytes reference; node_element_next(&all, &reference);) {
         struct bytes referenced = {0};
         const char *url = "";

@@ -445,13 +445,13 @@ static bool copy_run(struct transaction *transaction, struct buffer *result)
 /* Omits `rows`: a stored checkpoint is right for any batch size, which an operator may lower. */
 static uint64_t digest_of(struct bytes arguments, const struct plan *plan)
 {
-    const struct bytes copy = member_of(arguments, "copy");
-    const struct bytes parts[] = {member_of(copy, "from"),
-                                  member_of(copy, "query"),
-                                  member_of(copy, "parameters"),
-                                  member_of(copy, "types"),
-                                  member_of(copy, "key"),
-                                  member_of(arguments, "into"),
+    const struct bytes copy = value_member(arguments, "copy");
+    const struct bytes parts[] = {value_member(copy, "from"),
+                                  value_member(copy, "query"),
+                                  value_member(copy, "parameters"),
+                                  value_member(copy, "types"),
+                                  value_member(copy, "key"),
+                                  value_member(arguments, "into"),
                                   plan->after};
     uint64_t digest = 0;
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++)
@@ -461,7 +461,7 @@ static uint64_t digest_of(struct bytes arguments, const struct plan *plan)
 
 bool copy_is_requested(struct bytes arguments)
 {
-    return member_of(arguments, "copy").size > 0 || member_of(arguments, "into").size > 0;
+    return value_member(arguments, "copy").size > 0 || value_member(arguments, "into").size > 0;
 }
 
 bool copy_read(struct bytes arguments, pool_finder find, void *user, struct arena *arena,

@@ -378,8 +378,8 @@ static bool names_read(struct bytes map, const char *key, struct arena *arena,
                        struct names *names_out, struct failure *failure)
 {
     struct node_elements all = {0};
-    if (value_kind_of(member_of(map, key)) == VALUE_ARRAY)
-        all = node_elements_of(member_of(map, key));
+    if (value_kind_of(value_member(map, key)) == VALUE_ARRAY)
+        all = node_elements_of(value_member(map, key));
     if (all.left == 0 || all.left > KEY_COLUMNS_MAX)
         return failure_set(failure, FAILURE_INVALID,
                            "'%s' must be a list of 1 to %d columns, such as [id]", key,
@@ -393,13 +393,13 @@ static bool names_read(struct bytes map, const char *key, struct arena *arena,
 static bool source_read(struct bytes copy, struct arena *arena, struct plan *plan,
                         struct failure *failure)
 {
-    const struct bytes rows = member_of(copy, "rows");
+    const struct bytes rows = value_member(copy, "rows");
     const char *from = "";
     int64_t count = ROWS_DEFAULT;
     if (!keys_check(copy, NAMES("from", "query", "parameters", "types", "key", "rows"),
                     "from, query, parameters, types, key and rows", failure) ||
-        !text_read(member_of(copy, "from"), "'from'", arena, &from, failure) ||
-        !text_read(member_of(copy, "query"), "'query'", arena, &plan->query, failure) ||
+        !text_read(value_member(copy, "from"), "'from'", arena, &from, failure) ||
+        !text_read(value_member(copy, "query"), "'query'", arena, &plan->query, failure) ||
         !parameters_read(copy, arena, &plan->read, failure) ||
         !names_read(copy, "key", arena, &plan->key, failure))
         return failure_prefix(failure, "copy");
@@ -418,12 +418,12 @@ static bool source_read(struct bytes copy, struct arena *arena, struct plan *pla
 static bool target_read(struct bytes into, struct arena *arena, struct plan *plan,
                         struct failure *failure)
 {
-    const struct bytes schema = member_of(into, "schema");
+    const struct bytes schema = value_member(into, "schema");
     return (keys_check(into, NAMES("table", "schema", "upsert"), "table, schema and upsert",
                        failure) &&
-            text_read(member_of(into, "table"), "'table'", arena, &plan->table, failure) &&
+            text_read(value_member(into, "table"), "'table'", arena, &plan->table, failure) &&
             (schema.size == 0 || text_read(schema, "'schema'", arena, &plan->schema, failure)) &&
-            (member_of(into, "upsert").size == 0 ||
+            (value_member(into, "upsert").size == 0 ||
              names_read(into, "upsert", arena, &plan->upsert, failure))) ||
            failure_prefix(failure, "into");
 }
@@ -431,9 +431,9 @@ static bool target_read(struct bytes into, struct arena *arena, struct plan *pla
 bool plan_read(struct bytes arguments, struct arena *arena, struct plan *plan_out,
                struct failure *failure)
 {
-    const struct bytes after = member_of(arguments, "after");
+    const struct bytes after = value_member(arguments, "after");
     *plan_out = (struct plan){.after = after.size > 0 ? after : value_null};
     return keys_check(arguments, NAMES("copy", "into", "after"), "copy, into and after", failure) &&
-           source_read(member_of(arguments, "copy"), arena, plan_out, failure) &&
-           target_read(member_of(arguments, "into"), arena, plan_out, failure);
+           source_read(value_member(arguments, "copy"), arena, plan_out, failure) &&
+           target_read(value_member(arguments, "into"), arena, plan_out, failure);
 }

@@ -65,8 +65,8 @@ enum pawl_error pool_read(const struct document *document, const struct resource
                           struct pool *pool_out)
 {
     const struct bytes node = resource->settings;
-    const struct bytes connections = member_of(node, "connections");
-    const struct bytes timeout = member_of(node, "timeout");
+    const struct bytes connections = value_member(node, "connections");
+    const struct bytes timeout = value_member(node, "timeout");
     int64_t count = CONNECTIONS_DEFAULT, us = TIMEOUT_MS_DEFAULT * INT64_C(1000);
     struct bytes text;
     *pool_out = (struct pool){.name = resource->type};
@@ -83,8 +83,8 @@ enum pawl_error pool_read(const struct document *document, const struct resource
                              "'timeout' must be a duration from 1s to 24h, such as 30s");
     pool_out->connections_max = (uint32_t)count;
     pool_out->timeout_ms = (uint32_t)(us / 1000);
-    TRY(zone_read(document, member_of(node, "timeZone"), pool_out));
-    return url_read(document, member_of(node, "url"), pool_out);
+    TRY(zone_read(document, value_member(node, "timeZone"), pool_out));
+    return url_read(document, value_member(node, "url"), pool_out);
 }
 
 /* ---- the watchdog ---- */

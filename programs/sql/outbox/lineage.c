@@ -18,10 +18,10 @@ bool lineage_read(struct bytes status, struct lineage *lineage_out)
     if (!id_read(status, lineage.cluster))
         return false;
 
-    EACH_ELEMENT (element, member_of(status, "formerClusters")) {
+    EACH_ELEMENT (element, value_member(status, "formerClusters")) {
         struct former_cluster former;
         if (lineage.former_count < LINEAGE_FORMERS_MAX && id_read(element, former.id) &&
-            value_integer(member_of(element, "lastIndex"), &former.last_index))
+            value_integer(value_member(element, "lastIndex"), &former.last_index))
             lineage.formers[lineage.former_count++] = former;
     }
     *lineage_out = lineage;

@@ -278,7 +278,7 @@ static void *rounds_run(void *self)
 enum pawl_error outbox_read(const struct document *document, const struct resource *resource,
                             struct pool *pool, struct outbox **outbox_out)
 {
-    const struct bytes list = member_of(resource->settings, "outbox");
+    const struct bytes list = value_member(resource->settings, "outbox");
     *outbox_out = NULL;
     if (list.size == 0)
         return PAWL_OK;

@@ -167,7 +167,7 @@ static bool row_next(struct value_cursor *rows, struct bytes *row_out)
 static int64_t number_of(struct bytes row, const char *column)
 {
     int64_t number;
-    return value_integer(member_of(row, column), &number) ? number : 0;
+    return value_integer(value_member(row, column), &number) ? number : 0;
 }
 
 /* Gives the column `n` of the first row, or -1 if there is no row. */
@@ -236,7 +236,7 @@ static bool bytes_decode(struct table *table, struct bytes row, const char *colu
                          struct bytes *bytes_out)
 {
     struct bytes text;
-    if (!value_string(member_of(row, column), &text))
+    if (!value_string(value_member(row, column), &text))
         return true;
     uint8_t *data = arena_room(table->arena, text.size + 1);
     if (data == NULL)

@@ -90,7 +90,7 @@ void record_pack(struct bytes result, uint64_t digest, uint64_t work, uint64_t o
 static bool record_parse(struct transaction *transaction, struct bytes row, struct record *record)
 {
     struct bytes text = {0};
-    if (row.size > 0 && !value_string(member_of(row, "result"), &text))
+    if (row.size > 0 && !value_string(value_member(row, "result"), &text))
         record->state = RECORD_BARRED;
     if (text.size == 0)
         return true;

@@ -137,7 +137,7 @@ bool keys_check(struct bytes map, const char *const *keys, const char *expected,
 static bool list_read(struct bytes map, const char *key, size_t count_max,
                       struct node_elements *elements_out, struct failure *failure)
 {
-    const struct bytes list = member_of(map, key);
+    const struct bytes list = value_member(map, key);
     *elements_out = (struct node_elements){0};
     if (list.size == 0)
         return true;
@@ -183,7 +183,7 @@ static bool expect_read(struct bytes expect, int64_t *rows_out, struct failure *
     *rows_out = ANY_ROW_COUNT;
     if (expect.size == 0)
         return true;
-    return (value_integer(member_of(expect, "rows"), rows_out) && *rows_out >= 0 &&
+    return (value_integer(value_member(expect, "rows"), rows_out) && *rows_out >= 0 &&
             node_pairs_of(expect).left == 1) ||
            failure_set(failure, FAILURE_INVALID, "'expect' must be { rows: NUMBER }");
 }
@@ -205,7 +205,7 @@ static bool statement_read(struct bytes node, enum dialect dialect, struct arena
     if (!keys_check(node, NAMES("sql", "parameters", "types", "expect", "file"),
                     "sql, parameters, types, expect and file", failure))
         return false;
-    if (!value_string(member_of(node, "sql"), &sql) || sql.size == 0 ||
+    if (!value_string(value_member(node, "sql"), &sql) || sql.size == 0 ||
         memchr(sql.data, 0, sql.size))
         return failure_set(failure, FAILURE_INVALID, "'sql' must be a string with one statement");
     if ((statement->sql = arena_string(arena, sql)) == NULL)
@@ -222,7 +222,7 @@ static bool statement_read(struct bytes node, enum dialect dialect, struct arena
 
 static bool flag_read(struct bytes map, const char *key, bool *flag_out, struct failure *failure)
 {
-    const struct bytes node = member_of(map, key);
+    const struct bytes node = value_member(map, key);
     return node.size == 0 || value_boolean(node, flag_out) ||
            failure_set(failure, FAILURE_INVALID, "'%s' must be true or false", key);
 }
@@ -247,7 +247,7 @@ bool statements_read(struct bytes arguments, struct arena *arena, struct transac
         !flag_read(arguments, "readOnly", &transaction->is_read_only, failure) ||
         !flag_read(arguments, "barrier", &transaction->has_barrier, failure) ||
         !flag_read(arguments, "reverseShared", &transaction->reverses_shared, failure) ||
-        !business_key_read(member_of(arguments, "businessKey"), arena, transaction) ||
+        !business_key_read(value_member(arguments, "businessKey"), arena, transaction) ||
         !list_read(arguments, "statements", STATEMENTS_MAX, &elements, failure))
         return false;
     if (elements.left == 0)
@@ -264,11 +264,11 @@ bool statements_read(struct bytes arguments, struct arena *arena, struct transac
     for (size_t i = 0; node_element_next(&elements, &node); i++) {
         at[i].doubt = &transaction->doubts[i];
         if (!statement_read(node, transaction->pool->dialect, arena, &at[i], failure) ||
-            !expect_read(member_of(node, "expect"), &expected[i], failure) ||
-            !file_option_read(member_of(node, "file"), arena, &statements->exports[i], failure))
+            !expect_read(value_member(node, "expect"), &expected[i], failure) ||
+            !file_option_read(value_member(node, "file"), arena, &statements->exports[i], failure))
             return failure_prefix(failure, "statement %zu", i + 1);
     }
-    transaction->digest = value_sum(member_of(arguments, "statements"));
+    transaction->digest = value_sum(value_member(arguments, "statements"));
     transaction->body = statements_run;
     transaction->user = statements;
     return true;

@@ -205,7 +205,8 @@ static void test_the_defaults_of_a_rule(void **state)
     const char *const members[][2] = {
         {"type", "\"a/b\""}, {"source", "\"/hooks/a/b\""}, {"data", "7"}};
     FOR_EACH (at, members)
-        assert_string_equal(json_of(member_of(document_of(event.json)->root, (*at)[0])), (*at)[1]);
+        assert_string_equal(json_of(value_member(document_of(event.json)->root, (*at)[0])),
+                            (*at)[1]);
     assert_string_equal(call_of(START("input: [ '${ . }' ]"), "").json, "[null]");
     const uint64_t before_s = clock_wall_ms() / 1000;
     const uint64_t now_s = strtoull(call_of(START("input: '${ now | floor }'"), "").json, NULL, 10);

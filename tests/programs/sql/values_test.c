@@ -72,7 +72,7 @@ static void test_cells(void **state)
         assert_verdict(at->text, row_append(&(struct batch){0}, &statement, &cell, 1, &failure),
                        failure.text, at->expected != NULL ? NULL : "column 'a'");
         if (at->expected != NULL)
-            assert_string_equal(json_of(member_of(buffer_bytes(&statement.rows), "a")),
+            assert_string_equal(json_of(value_member(buffer_bytes(&statement.rows), "a")),
                                 at->expected);
         else
             assert_int_equal(failure.kind, FAILURE_DATA);

@@ -349,9 +349,7 @@ static void finish(struct polling_worker *worker, struct remote_task *task)
 
 static uint32_t member_number(struct bytes map, const char *key)
 {
-    int64_t number = 0;
-    (void)value_integer(value_map_part(map, bytes_string(key)), &number);
-    return (uint32_t)number;
+    return (uint32_t)value_member_integer(map, key);
 }
 
 static void step_take(struct polling_worker *worker, struct bytes step)

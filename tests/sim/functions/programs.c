@@ -61,9 +61,7 @@ static bool chance(struct program *program, uint32_t percent)
 
 static unsigned number_of(struct bytes map, const char *key)
 {
-    int64_t number = 0;
-    (void)value_integer(value_map_part(map, bytes_string(key)), &number);
-    return (unsigned)number;
+    return (unsigned)value_member_integer(map, key);
 }
 
 /* Opens an event; the caller adds further members and closes it. */

@@ -38,9 +38,7 @@ struct wide_turn {
 
 static uint64_t number_of(struct bytes map, const char *key)
 {
-    int64_t number = 0;
-    (void)value_integer(value_map_part(map, bytes_string(key)), &number);
-    return (uint64_t)number;
+    return (uint64_t)value_member_integer(map, key);
 }
 
 static struct wide_books *books_open(struct workload *workload, const struct msg_handout *handout)

@@ -6,11 +6,6 @@
 
 #define WORDS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
-static struct bytes part_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 /* Returns the string of a node, or an empty one if the node has an expression or is no string. */
 static struct bytes literal_of(struct bytes node)
 {
@@ -45,7 +40,7 @@ static enum pawl_error reject(struct compile *compile, struct bytes node, const 
 static enum pawl_error policy_check(struct compile *compile, struct bytes policy)
 {
     for (const char *const *scheme = WORDS("oauth2", "oidc"); *scheme != NULL; scheme++) {
-        const struct bytes grant = part_of(part_of(policy, *scheme), "grant");
+        const struct bytes grant = value_member(value_member(policy, *scheme), "grant");
         if (bytes_equal(literal_of(grant), BYTES_LITERAL("authorization_code")))
             return reject(compile, grant, "this grant needs a user who signs in");
     }
@@ -54,7 +49,7 @@ static enum pawl_error policy_check(struct compile *compile, struct bytes policy
 
 static enum pawl_error authentication_check(struct compile *compile, struct bytes owner)
 {
-    const struct bytes policy = part_of(owner, "authentication");
+    const struct bytes policy = value_member(owner, "authentication");
     const struct bytes name = value_map_string(policy, BYTES_LITERAL("use"));
     return policy_check(compile,
                         name.size > 0 ? value_map_part(compile->authentications, name) : policy);
@@ -63,7 +58,7 @@ static enum pawl_error authentication_check(struct compile *compile, struct byte
 static enum pawl_error endpoint_check(struct compile *compile, struct bytes endpoint)
 {
     const struct bytes node =
-        part_of(endpoint, "uri").size > 0 ? part_of(endpoint, "uri") : endpoint;
+        value_member(endpoint, "uri").size > 0 ? value_member(endpoint, "uri") : endpoint;
     struct bytes uri;
     TRY(authentication_check(compile, endpoint));
     if (node.size == 0 || !value_string(node, &uri) || !uri_has_scheme(uri))
@@ -90,21 +85,21 @@ static bool has_separator(struct bytes text)
 
 static enum pawl_error http_check(struct compile *compile, struct bytes with)
 {
-    const struct bytes body = part_of(with, "body");
-    struct node_pairs headers = node_pairs_of(part_of(with, "headers"));
+    const struct bytes body = value_member(with, "body");
+    struct node_pairs headers = node_pairs_of(value_member(with, "headers"));
     struct node_pair header;
-    if (is_one_of(literal_of(part_of(with, "method")), WORDS("head")) && body.size > 0 &&
+    if (is_one_of(literal_of(value_member(with, "method")), WORDS("head")) && body.size > 0 &&
         value_kind_of(body) != VALUE_NULL)
         TRY(reject(compile, node_key(with, "body"), "a HEAD request cannot have a body"));
-    if (has_separator(literal_of(part_of(with, "method"))))
-        TRY(reject(compile, part_of(with, "method"), "a method is one word, such as 'get'"));
+    if (has_separator(literal_of(value_member(with, "method"))))
+        TRY(reject(compile, value_member(with, "method"), "a method is one word, such as 'get'"));
     while (node_pair_next(&headers, &header))
         if (has_separator(header.key))
             TRY(reject(compile, header.key, "this is not a valid header name"));
         else if (is_one_of(header.key, WORDS("connection", "content-length", "transfer-encoding",
                                              "te", "upgrade")))
             TRY(reject(compile, header.key, "it sets this header itself"));
-    return endpoint_check(compile, part_of(with, "endpoint"));
+    return endpoint_check(compile, value_member(with, "endpoint"));
 }
 
 /* Takes a file or a list of them. JSON Lines are never changed. */
@@ -117,7 +112,7 @@ static enum pawl_error rows_check(struct compile *compile, struct bytes file, co
 
     const struct bytes name = value_map_string(file, BYTES_LITERAL("name"));
     const uint8_t *dot = name.size > 0 ? memrchr(name.data, '.', name.size) : NULL;
-    if (part_of(file, "rows").size == 0 || part_of(file, "exact").size > 0 ||
+    if (value_member(file, "rows").size == 0 || value_member(file, "exact").size > 0 ||
         (dot != NULL && is_one_of(bytes_of(dot + 1, (size_t)(name.data + name.size - dot - 1)),
                                   WORDS("jsonl", "ndjson"))))
         return PAWL_OK;
@@ -133,16 +128,17 @@ static enum pawl_error rows_check(struct compile *compile, struct bytes file, co
 
 static enum pawl_error uploads_check(struct compile *compile, struct bytes with)
 {
-    struct node_pairs fields = node_pairs_of(part_of(with, "files"));
+    struct node_pairs fields = node_pairs_of(value_member(with, "files"));
     for (struct node_pair field; node_pair_next(&fields, &field);)
         TRY(rows_check(compile, field.value, "files"));
-    return rows_check(compile, part_of(with, "file"), "file");
+    return rows_check(compile, value_member(with, "file"), "file");
 }
 
 static enum pawl_error run_check(struct compile *compile, struct bytes run)
 {
-    const struct bytes language = part_of(part_of(run, "script"), "language");
-    const struct bytes cleanup = part_of(part_of(part_of(run, "container"), "lifetime"), "cleanup");
+    const struct bytes language = value_member(value_member(run, "script"), "language");
+    const struct bytes cleanup =
+        value_member(value_member(value_member(run, "container"), "lifetime"), "cleanup");
     const struct bytes name = literal_of(language);
     if (name.size > 0 && !bytes_equal(name, BYTES_LITERAL("js")) &&
         !bytes_equal(name, BYTES_LITERAL("javascript")) &&
@@ -150,14 +146,15 @@ static enum pawl_error run_check(struct compile *compile, struct bytes run)
         return reject(compile, language, "a script must be in 'js' or 'python'");
     if (bytes_equal(literal_of(cleanup), BYTES_LITERAL("eventually")))
         return reject(compile, cleanup, "'cleanup' must be 'always' or 'never'");
-    return endpoint_check(compile, part_of(part_of(part_of(run, "script"), "source"), "endpoint"));
+    return endpoint_check(
+        compile, value_member(value_member(value_member(run, "script"), "source"), "endpoint"));
 }
 
 /* `pawl kafka` publishes for asyncapi, and the engine itself serves a subscription. */
 static enum pawl_error unserved_check(struct compile *compile, struct bytes source)
 {
-    const struct bytes protocol = part_of(part_of(source, "with"), "protocol");
-    struct bytes node = part_of(source, "call");
+    const struct bytes protocol = value_member(value_member(source, "with"), "protocol");
+    struct bytes node = value_member(source, "call");
     if (bytes_equal(literal_of(node), BYTES_LITERAL("asyncapi"))) {
         if (connector_subscription(source).size > 0 || literal_of(protocol).size == 0 ||
             bytes_equal(literal_of(protocol), BYTES_LITERAL("kafka")))
@@ -174,21 +171,23 @@ static enum pawl_error unserved_check(struct compile *compile, struct bytes sour
 
 static enum pawl_error task_check(struct compile *compile, struct bytes source)
 {
-    const struct bytes call = literal_of(part_of(source, "call")), with = part_of(source, "with");
+    const struct bytes call = literal_of(value_member(source, "call")),
+                       with = value_member(source, "with");
     if (bytes_equal(call, BYTES_LITERAL("http")) || bytes_equal(call, BYTES_LITERAL("openapi")) ||
         bytes_have_prefix(call, BYTES_LITERAL("api.")))
         TRY(uploads_check(compile, with));
     if (bytes_equal(call, BYTES_LITERAL("http")))
         return http_check(compile, with);
     if (bytes_equal(call, BYTES_LITERAL("mcp")))
-        return endpoint_check(compile,
-                              part_of(part_of(part_of(with, "transport"), "http"), "endpoint"));
+        return endpoint_check(
+            compile,
+            value_member(value_member(value_member(with, "transport"), "http"), "endpoint"));
     if (connector_is_called(call) && !connector_is_served(call))
         return unserved_check(compile, source);
     if (!bytes_equal(call, BYTES_LITERAL("openapi")))
-        return run_check(compile, part_of(source, "run"));
+        return run_check(compile, value_member(source, "run"));
     TRY(authentication_check(compile, with));
-    return endpoint_check(compile, part_of(part_of(with, "document"), "endpoint"));
+    return endpoint_check(compile, value_member(value_member(with, "document"), "endpoint"));
 }
 
 enum pawl_error connector_arguments_check(struct compile *compile)
@@ -200,8 +199,8 @@ enum pawl_error connector_arguments_check(struct compile *compile)
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct bytes source = compile->tasks[i]->source;
         TRY(task_check(compile, source));
-        TRY(task_check(compile,
-                       part_of(part_of(part_of(source, "metadata"), "pawl"), "compensate")));
+        TRY(task_check(compile, value_member(value_member(value_member(source, "metadata"), "pawl"),
+                                             "compensate")));
     }
     return PAWL_OK;
 }

@@ -6,11 +6,6 @@
 #include "workflow/expression/truth.h"
 #include "workflow/time/duration.h"
 
-static struct bytes part_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 static bool is_kind(const struct task *task, const char *key)
 {
     return task->extension == NULL && task->kind->key != NULL && strcmp(task->kind->key, key) == 0;
@@ -56,7 +51,7 @@ static enum pawl_error assignment_check(struct compile *compile, struct bytes ma
 {
     if (condition_truth(map, key) != TRUTH_ASSIGNMENT)
         return PAWL_OK;
-    TRY(compile_warn(compile, part_of(map, key),
+    TRY(compile_warn(compile, value_member(map, key),
                      FINDING(compile, ASSIGNMENT_IN_CONDITION, named_string("key", key)),
                      "'%s' is always true, because '=' assigns; compare with '=='", key));
     return PAWL_OK;
@@ -73,7 +68,7 @@ static struct node_pair case_of(struct bytes element)
 /* Returns the first case whose condition is always true, or an empty node. */
 static struct bytes certain_case(const struct task *task)
 {
-    struct node_elements cases = node_elements_of(part_of(task->source, "switch"));
+    struct node_elements cases = node_elements_of(value_member(task->source, "switch"));
     struct bytes element;
     while (node_element_next(&cases, &element))
         if (condition_truth(case_of(element).value, "when") == TRUTH_ALWAYS)
@@ -83,10 +78,10 @@ static struct bytes certain_case(const struct task *task)
 
 static bool is_repeated(const struct task *task, struct bytes element, struct bytes when)
 {
-    struct node_elements cases = node_elements_of(part_of(task->source, "switch"));
+    struct node_elements cases = node_elements_of(value_member(task->source, "switch"));
     struct bytes earlier;
     while (node_element_next(&cases, &earlier) && earlier.data != element.data)
-        if (bytes_equal(part_of(case_of(earlier).value, "when"), when))
+        if (bytes_equal(value_member(case_of(earlier).value, "when"), when))
             return true;
     return false;
 }
@@ -94,11 +89,11 @@ static bool is_repeated(const struct task *task, struct bytes element, struct by
 static enum pawl_error cases_check(struct compile *compile, const struct task *task)
 {
     const struct bytes certain = certain_case(task);
-    struct node_elements cases = node_elements_of(part_of(task->source, "switch"));
+    struct node_elements cases = node_elements_of(value_member(task->source, "switch"));
     struct bytes element;
     while (node_element_next(&cases, &element)) {
         const struct node_pair pair = case_of(element);
-        const struct bytes when = part_of(pair.value, "when");
+        const struct bytes when = value_member(pair.value, "when");
         struct term cause = {0};
         if (certain.size > 0 && (element.data > certain.data || when.size == 0))
             cause = (struct term){"other-case-always-matches",
@@ -115,7 +110,7 @@ static enum pawl_error cases_check(struct compile *compile, const struct task *t
 
 static enum pawl_error catch_check(struct compile *compile, const struct task *task)
 {
-    const struct bytes clause = part_of(task->source, "catch");
+    const struct bytes clause = value_member(task->source, "catch");
     struct term cause = {0};
     if (task->first == 0)
         cause = (struct term){"empty-try", "its 'try' is empty"};
@@ -131,7 +126,7 @@ static enum pawl_error catch_check(struct compile *compile, const struct task *t
 
 static enum pawl_error loop_check(struct compile *compile, const struct task *task)
 {
-    if (is_empty_list(part_of(part_of(task->source, "for"), "in")))
+    if (is_empty_list(value_member(value_member(task->source, "for"), "in")))
         return dead_warn(compile, task->name, part_body, task->name,
                          (struct term){"empty-list", "its list is empty"});
     if (condition_truth(task->source, "while") == TRUTH_NEVER)
@@ -182,10 +177,10 @@ static const char *limit_find(const struct task *around, const struct task *wait
 /* Returns the least time in which the periods of a gather complete it, or 0 if that is unknown. */
 static uint64_t gather_us(struct bytes gather)
 {
-    const struct bytes periods[] = {part_of(gather, "quiet"), part_of(gather, "max")};
+    const struct bytes periods[] = {value_member(gather, "quiet"), value_member(gather, "max")};
     const char *problem;
     int64_t least = INT64_MAX, us, count;
-    if (value_integer(part_of(gather, "count"), &count) && count == 1)
+    if (value_integer(value_member(gather, "count"), &count) && count == 1)
         return 0;
     for (size_t i = 0; i < sizeof periods / sizeof periods[0]; i++) {
         if (periods[i].size == 0)
@@ -201,7 +196,7 @@ static enum pawl_error wait_check(struct compile *compile, const struct task *ta
 {
     if (!task->gathers && (!is_kind(task, "wait") || !is_constant(task->spec)))
         return PAWL_OK;
-    const uint64_t us = task->gathers ? gather_us(part_of(task_options(task), "gather"))
+    const uint64_t us = task->gathers ? gather_us(value_member(task_options(task), "gather"))
                                       : ((const struct duration *)task->spec)->us;
     const char *claim =
         task->gathers ? "times out unless its batch fills up" : "can never complete";
@@ -262,8 +257,8 @@ static bool fork_returns(const struct flow_check *check, const struct task *task
                 check->outcomes[i] != 0 && !branch_is_background(task, check->compile->tasks[i]);
             is_all &= check->outcomes[i] != 0;
         }
-    return value_map_is_true(part_of(task->source, "fork"), BYTES_LITERAL("compete")) ? is_any
-                                                                                      : is_all;
+    return value_map_is_true(value_member(task->source, "fork"), BYTES_LITERAL("compete")) ? is_any
+                                                                                           : is_all;
 }
 
 /* A case that cannot match counts as possible, because it has its own warning. */
@@ -279,7 +274,7 @@ static bool way_is_possible(const struct flow_check *check, const struct task *t
     if (is_kind(task, "fork"))
         return fork_returns(check, task);
     if (is_kind(task, "listen"))
-        return condition_truth(part_of(part_of(task->source, "listen"), "to"), "until") !=
+        return condition_truth(value_member(value_member(task->source, "listen"), "to"), "until") !=
                TRUTH_NEVER;
     if (is_kind(task, "try")) {
         const struct catch_spec *spec = task->catch_spec;
@@ -348,7 +343,7 @@ bool task_can_continue(struct compile *compile, const struct task *task)
 
 static bool is_designed(struct bytes map)
 {
-    return part_of(part_of(map, "metadata"), "designer").size > 0;
+    return value_member(value_member(map, "metadata"), "designer").size > 0;
 }
 
 /* The designer closes a request, an item, a round and a group with a `set`, even if every path
@@ -356,7 +351,7 @@ static bool is_designed(struct bytes map)
 static bool is_matter_of_blocks(const struct compile *compile, const struct task *task,
                                 const struct task *blocker)
 {
-    if (!is_designed(part_of(compile->document, "document")))
+    if (!is_designed(value_member(compile->document, "document")))
         return false;
 
     const enum designer_part part = designer_name_part(task->name);

@@ -5,11 +5,6 @@
 
 enum { FUNCTION_CHAIN_MAX = 16 };
 
-static struct bytes part_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 static bool is_sql(struct bytes type)
 {
     return bytes_have_prefix(type, BYTES_LITERAL("sql."));
@@ -32,7 +27,7 @@ static struct bytes argument_of(const struct compile *compile, struct bytes call
 {
     struct bytes node = {0};
     for (int i = 0; i < FUNCTION_CHAIN_MAX && call.size > 0 && node.size == 0; i++) {
-        node = part_of(part_of(call, "with"), key);
+        node = value_member(value_member(call, "with"), key);
         call = function_of(compile, call);
     }
     return node;
@@ -66,7 +61,7 @@ static enum pawl_error text_check(struct compile *compile, struct bytes map, con
         const struct bytes expression = bytes_of(sql.data + begin, end - begin);
         if (expression_is_inert(text_expression(expression)))
             continue;
-        TRY(compile_warn(compile, part_of(map, key),
+        TRY(compile_warn(compile, value_member(map, key),
                          FINDING(compile, SQL_INJECTION, named_text("expression", expression)),
                          "the value of '%.*s' is run as SQL, which allows injection; pass it in "
                          "'parameters'",
@@ -107,7 +102,7 @@ static int64_t placeholders_count(struct bytes sql, bool has_parameters)
 static enum pawl_error statement_check(struct compile *compile, struct bytes map, const char *key)
 {
     const struct bytes sql = value_map_string(map, bytes_string(key));
-    const struct bytes list = part_of(map, "parameters");
+    const struct bytes list = value_member(map, "parameters");
     const bool is_list = list.size > 0 && value_kind_of(list) == VALUE_ARRAY;
     const uint32_t given = is_list ? node_elements_of(list).left : 0;
     const int64_t taken = placeholders_count(sql, given > 0);
@@ -116,12 +111,12 @@ static enum pawl_error statement_check(struct compile *compile, struct bytes map
         word.size++;
     if (word_is(word, "begin") || word_is(word, "start") || word_is(word, "commit") ||
         word_is(word, "rollback"))
-        TRY(compile_warn(compile, part_of(map, key),
+        TRY(compile_warn(compile, value_member(map, key),
                          FINDING(compile, TRANSACTION_STATEMENT, named_text("statement", word)),
                          "the connector can never run '%.*s': a step is one transaction",
                          TEXT_OF(word)));
     else if (sql.size > 0 && taken >= 0 && taken != given && (is_list || list.size == 0))
-        TRY(compile_warn(compile, part_of(map, key),
+        TRY(compile_warn(compile, value_member(map, key),
                          FINDING(compile, PARAMETER_COUNT,
                                  named_number("expected", (uint64_t)taken),
                                  named_number("given", given)),
@@ -137,13 +132,13 @@ static enum pawl_error statement_check(struct compile *compile, struct bytes map
 
 static enum pawl_error statements_check(struct compile *compile, struct bytes call)
 {
-    const struct bytes arguments = part_of(call, "with");
-    const struct bytes list = part_of(arguments, "statements");
+    const struct bytes arguments = value_member(call, "with");
+    const struct bytes list = value_member(arguments, "statements");
     for (int i = 0; i < FUNCTION_CHAIN_MAX && function_of(compile, call).size > 0; i++)
         call = function_of(compile, call);
     if (!is_sql(value_map_string(call, BYTES_LITERAL("call"))))
         return PAWL_OK;
-    TRY(statement_check(compile, part_of(arguments, "copy"), "query"));
+    TRY(statement_check(compile, value_member(arguments, "copy"), "query"));
     if (value_kind_of(list) != VALUE_ARRAY)
         return computed_check(compile, list, "sql");
     struct bytes statement;
@@ -274,8 +269,8 @@ enum pawl_error sql_calls_check(struct compile *compile)
         TRY(statements_check(compile, function.value));
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct task *task = compile->tasks[i];
-        const struct bytes compensation =
-            part_of(part_of(part_of(task->source, "metadata"), "pawl"), "compensate");
+        const struct bytes compensation = value_member(
+            value_member(value_member(task->source, "metadata"), "pawl"), "compensate");
         TRY(statements_check(compile, task->source));
         TRY(statements_check(compile, compensation));
         TRY(barrier_check(compile, task, compensation));

@@ -1,10 +1,5 @@
 #include "workflow/definition/analysis/step_source.h"
 
-static struct bytes part_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 bool step_has_type(const struct task *task, const char *type)
 {
     return bytes_equal(task->call_type, bytes_string(type));
@@ -18,7 +13,7 @@ struct bytes call_argument(const struct compile *compile, struct bytes call, str
 
     for (int i = 0; i < CALLS_MAX && call.size > 0; i++) {
         const struct bytes callee = value_map_string(call, BYTES_LITERAL("call"));
-        const struct bytes argument = part_of(part_of(call, "with"), name);
+        const struct bytes argument = value_member(value_member(call, "with"), name);
         if (argument.size > 0)
             found = argument;
         if (callee.size == 0 || bytes_equal(callee, type))
@@ -65,5 +60,6 @@ bool step_is_program(const struct task *task)
 
 bool step_states_repetition(const struct task *task)
 {
-    return part_of(part_of(part_of(task->source, "metadata"), "pawl"), "atMostOnce").size > 0;
+    return value_member(value_member(value_member(task->source, "metadata"), "pawl"), "atMostOnce")
+               .size > 0;
 }

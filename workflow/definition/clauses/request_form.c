@@ -4,11 +4,6 @@
 #include "proto/value/counted.h"
 #include "workflow/definition/read/compile.h"
 
-static struct bytes part_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 static bool names_exit(struct bytes withdraw)
 {
     struct bytes text;
@@ -18,18 +13,20 @@ static bool names_exit(struct bytes withdraw)
 
 bool request_form_read(struct bytes definition, struct request_form *form_out)
 {
-    const struct bytes head = part_of(definition, "document");
-    const struct bytes request = part_of(part_of(part_of(head, "metadata"), "pawl"), "request");
+    const struct bytes head = value_member(definition, "document");
+    const struct bytes request =
+        value_member(value_member(value_member(head, "metadata"), "pawl"), "request");
     const struct bytes title = value_map_string(head, BYTES_LITERAL("title"));
-    const bool has_exit = names_exit(part_of(request, "withdraw"));
+    const bool has_exit = names_exit(value_member(request, "withdraw"));
     *form_out = (struct request_form){
         .title = title.size > 0 ? title : value_map_string(head, BYTES_LITERAL("name")),
         .summary = value_map_string(head, BYTES_LITERAL("summary")),
-        .schema = part_of(part_of(part_of(definition, "input"), "schema"), "document"),
-        .outcome = part_of(request, "outcome"),
-        .fields = part_of(request, "fields"),
+        .schema =
+            value_member(value_member(value_member(definition, "input"), "schema"), "document"),
+        .outcome = value_member(request, "outcome"),
+        .fields = value_member(request, "fields"),
         .record = value_map_string(request, BYTES_LITERAL("record")),
-        .tasks = part_of(definition, "do"),
+        .tasks = value_member(definition, "do"),
         .shows_decisions = value_map_is_true(request, BYTES_LITERAL("decisions")),
         .shows_holders = value_map_is_true(request, BYTES_LITERAL("holders")),
         .offers_withdrawal = has_exit || value_map_is_true(request, BYTES_LITERAL("withdraw")),
@@ -73,10 +70,10 @@ void request_field_pack(struct buffer *out, struct bytes value, struct bytes sch
 
 bool request_is_binding(const struct request_form *form, struct bytes context)
 {
-    const struct bytes flag = part_of(value_map_part(context, form->record), "withdrawable");
+    const struct bytes flag = value_member(value_map_part(context, form->record), "withdrawable");
     bool is_withdrawable;
     /* A declared field with that name is the requester's data. */
-    return form->record.size > 0 && part_of(form->fields, "withdrawable").size == 0 &&
+    return form->record.size > 0 && value_member(form->fields, "withdrawable").size == 0 &&
            value_boolean(flag, &is_withdrawable) && !is_withdrawable;
 }
 
@@ -126,7 +123,7 @@ static bool catches_request_exit(struct bytes tasks)
     for (struct node_elements at = node_elements_of(tasks); node_element_next(&at, &item);)
         for (struct node_pairs pairs = node_pairs_of(item); node_pair_next(&pairs, &task);) {
             const struct bytes filter =
-                part_of(part_of(part_of(task.value, "catch"), "errors"), "with");
+                value_member(value_member(value_member(task.value, "catch"), "errors"), "with");
             if (bytes_equal(value_map_string(filter, BYTES_LITERAL("type")),
                             BYTES_LITERAL(REQUEST_EXIT_TYPE)))
                 return true;
@@ -140,7 +137,7 @@ static enum pawl_error withdraw_check(struct compile *compile, struct bytes node
     if (!names_exit(node))
         return node_want_bool(compile, node, "'withdraw'", &flag);
 
-    if (catches_request_exit(part_of(compile->document, "do")))
+    if (catches_request_exit(value_member(compile->document, "do")))
         return PAWL_OK;
     return compile_fail(compile, node, PAWL_E_INVALID,
                         FINDING(compile, INVALID_VALUE, named_string("key", "withdraw")),
@@ -175,10 +172,10 @@ enum pawl_error compile_request_form(struct compile *compile, struct bytes node)
     static const struct key_rule rules[] = {
         {"title", NULL},     {"outcome", NULL},  {"fields", NULL},  {"record", NULL},
         {"decisions", NULL}, {"withdraw", NULL}, {"holders", NULL}, {NULL, NULL}};
-    const struct bytes schema = part_of(part_of(compile->document, "input"), "schema");
+    const struct bytes schema = value_member(value_member(compile->document, "input"), "schema");
     struct bytes part, text;
     TRY(node_want_keys(compile, node, "'request'", rules));
-    if (schema.size > 0 && part_of(part_of(schema, "document"), "properties").size == 0)
+    if (schema.size > 0 && value_member(value_member(schema, "document"), "properties").size == 0)
         CHECK(compile,
               compile_fail(compile, schema, PAWL_E_INVALID,
                            FINDING(compile, MISSING_KEY, named_string("key", "properties")),

@@ -1,13 +1,8 @@
 #include "workflow/definition/read/blocks.h"
 
-static struct bytes part_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 static struct bytes settings_of(struct bytes node)
 {
-    return part_of(part_of(node, "metadata"), "designer");
+    return value_member(value_member(node, "metadata"), "designer");
 }
 
 struct node_elements design_list(struct bytes list)
@@ -18,26 +13,26 @@ struct node_elements design_list(struct bytes list)
 
 struct bytes design_fields(const struct definition *definition)
 {
-    return part_of(settings_of(part_of(definition->value, "document")), "fields");
+    return value_member(settings_of(value_member(definition->value, "document")), "fields");
 }
 
 struct bytes design_field_find(struct bytes fields, struct bytes key)
 {
     struct node_elements at = design_list(fields);
     for (struct bytes field; node_element_next(&at, &field);)
-        if (bytes_equal(part_of(field, "key"), key))
+        if (bytes_equal(value_member(field, "key"), key))
             return field;
     return bytes_of(NULL, 0);
 }
 
 bool definition_is_designed(const struct definition *definition)
 {
-    return settings_of(part_of(definition->value, "document")).size > 0;
+    return settings_of(value_member(definition->value, "document")).size > 0;
 }
 
 bool design_has_marks(const struct definition *definition)
 {
-    const struct bytes settings = settings_of(part_of(definition->value, "document"));
+    const struct bytes settings = settings_of(value_member(definition->value, "document"));
 
     return settings.size > 0 && value_map_is_true(settings, BYTES_LITERAL("marked"));
 }
@@ -45,8 +40,8 @@ bool design_has_marks(const struct definition *definition)
 static bool has_computed(struct node_elements fields)
 {
     for (struct bytes field; node_element_next(&fields, &field);)
-        if (part_of(field, "formula").size > 0 || part_of(field, "table").size > 0 ||
-            has_computed(design_list(part_of(field, "columns"))))
+        if (value_member(field, "formula").size > 0 || value_member(field, "table").size > 0 ||
+            has_computed(design_list(value_member(field, "columns"))))
             return true;
     return false;
 }
@@ -64,8 +59,8 @@ bool task_has_design(const struct task *task)
 bool task_is_block_race(const struct definition *definition, const struct task *task)
 {
     return task->shares_context && task_has_design(definition->tasks[task->owner]) &&
-           value_map_is_true(part_of(task->source, "fork"), BYTES_LITERAL("compete")) &&
-           task->condition == NULL && part_of(task->source, "timeout").size == 0;
+           value_map_is_true(value_member(task->source, "fork"), BYTES_LITERAL("compete")) &&
+           task->condition == NULL && value_member(task->source, "timeout").size == 0;
 }
 
 struct bytes block_settings(const struct task *block)
@@ -75,5 +70,5 @@ struct bytes block_settings(const struct task *block)
 
 struct node_elements block_branches(const struct task *block)
 {
-    return design_list(part_of(block_settings(block), "branches"));
+    return design_list(value_member(block_settings(block), "branches"));
 }

@@ -28,11 +28,6 @@ struct walk {
     bool is_truncated;
 };
 
-static struct bytes part_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 /* An operator's edit can renew the title of an open task, so the stored decision has the last. */
 static enum pawl_error title_find(struct query *query, const struct query_run *run,
                                   struct bytes task_id, struct decided *decided)
@@ -139,7 +134,7 @@ static void decision_pack(struct buffer *out, const struct decided *decided, uin
     pack_pair_string(out, "decidedAt", value_map_string(decided->output, BYTES_LITERAL("at")));
     pack_pair_unsigned(out, "round", round);
     pack_optional_flag(out, "outdated", decided->is_outdated);
-    wf_answer_pack(out, decided->arguments, part_of(decided->output, "value"));
+    wf_answer_pack(out, decided->arguments, value_member(decided->output, "value"));
     counted_close(decision);
 }
 

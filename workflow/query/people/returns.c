@@ -9,18 +9,13 @@
 
 enum { STATUS_BACK = 303, REASON_BYTES_MAX = 2000 };
 
-static struct bytes part_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 static struct bytes task_find(struct bytes tasks, struct bytes id, const char *suffix);
 
 /* The definition limits the depth. */
 static struct bytes inner_find(struct bytes task, struct bytes id, const char *suffix)
 {
-    const struct bytes lists[] = {part_of(task, "do"), part_of(task, "try"),
-                                  part_of(part_of(task, "fork"), "branches")};
+    const struct bytes lists[] = {value_member(task, "do"), value_member(task, "try"),
+                                  value_member(value_member(task, "fork"), "branches")};
     struct bytes found = {NULL, 0};
     for (size_t i = 0; i < sizeof lists / sizeof lists[0] && found.size == 0; i++)
         found = task_find(lists[i], id, suffix);
@@ -91,16 +86,16 @@ enum pawl_error return_note(struct query *query, struct bytes tasks,
         return PAWL_OK;
 
     const struct bytes block =
-        part_of(part_of(task_find(tasks, sender.id, "-block"), "metadata"), "designer");
-    *noted =
-        (struct request_return){.next = *returns,
-                                .time_us = time_us,
-                                .id = sender.id,
-                                .block = block,
-                                .branch = element_at(part_of(block, "branches"), sender.number),
-                                .round = task_find(tasks, stage.id, "-round"),
-                                .items = items,
-                                .reason = utf8_cut(error.detail, REASON_BYTES_MAX)};
+        value_member(value_member(task_find(tasks, sender.id, "-block"), "metadata"), "designer");
+    *noted = (struct request_return){.next = *returns,
+                                     .time_us = time_us,
+                                     .id = sender.id,
+                                     .block = block,
+                                     .branch =
+                                         element_at(value_member(block, "branches"), sender.number),
+                                     .round = task_find(tasks, stage.id, "-round"),
+                                     .items = items,
+                                     .reason = utf8_cut(error.detail, REASON_BYTES_MAX)};
     *returns = noted;
     return PAWL_OK;
 }
@@ -132,7 +127,8 @@ static void return_pack(struct buffer *out, const struct request_return *each,
                         struct return_reader reader)
 {
     const struct bytes title = value_map_string(each->block, BYTES_LITERAL("title"));
-    const bool asks_requester = part_of(part_of(each->branch, "exit"), "correct").size > 0;
+    const bool asks_requester =
+        value_member(value_member(each->branch, "exit"), "correct").size > 0;
     const bool must_correct = asks_requester ? reader.is_requester : reader.is_colleague;
 
     const struct counted map = counted_map(out);

@@ -5,14 +5,9 @@
 
 enum { CHOICES_MAX = 1000 };
 
-static struct bytes part_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 static struct bytes choice_value(struct bytes choice)
 {
-    return value_kind_of(choice) == VALUE_MAP ? part_of(choice, "value") : choice;
+    return value_kind_of(choice) == VALUE_MAP ? value_member(choice, "value") : choice;
 }
 
 static bool choice_is_valid(struct bytes choice)
@@ -124,7 +119,7 @@ static void field_pack(struct bytes schema, struct bytes initial, struct bytes c
                            BYTES_LITERAL("array"))) {
         copy = copy_begin(schema, (const char *const[3]){extra, "items"}, out);
         pack_text(out, "items");
-        counted_close(limited_begin(part_of(schema, "items"), choices, NULL, out));
+        counted_close(limited_begin(value_member(schema, "items"), choices, NULL, out));
     } else {
         copy = limited_begin(schema, choices, extra, out);
     }
@@ -138,14 +133,15 @@ static void field_pack(struct bytes schema, struct bytes initial, struct bytes c
 static bool is_rejection(struct bytes decision)
 {
     bool is_approved;
-    return value_boolean(part_of(decision, "approved"), &is_approved) && !is_approved;
+    return value_boolean(value_member(decision, "approved"), &is_approved) && !is_approved;
 }
 
 void wf_task_form_pack(struct bytes arguments, struct bytes decision, struct buffer *out)
 {
-    const struct bytes form = part_of(arguments, "form"), defaults = part_of(arguments, "defaults");
-    const struct bytes choices = part_of(arguments, "choices");
-    const struct bytes required = part_of(arguments, "requiredToReject");
+    const struct bytes form = value_member(arguments, "form"),
+                       defaults = value_member(arguments, "defaults");
+    const struct bytes choices = value_member(arguments, "choices");
+    const struct bytes required = value_member(arguments, "requiredToReject");
     const bool is_relaxed = required.size > 0 && is_rejection(decision);
     struct node_pair field;
     if (form.size == 0 || (defaults.size == 0 && choices.size == 0 && !is_relaxed)) {
@@ -158,7 +154,7 @@ void wf_task_form_pack(struct bytes arguments, struct bytes decision, struct buf
         pack_text(out, "required");
         pack_value(out, required);
     }
-    struct node_pairs fields = node_pairs_of(part_of(form, "properties"));
+    struct node_pairs fields = node_pairs_of(value_member(form, "properties"));
     pack_text(out, "properties");
     pack_map(out, fields.left);
     while (node_pair_next(&fields, &field)) {
@@ -172,14 +168,14 @@ void wf_task_form_pack(struct bytes arguments, struct bytes decision, struct buf
 bool wf_task_form_implies_object(struct bytes form)
 {
     struct bytes required;
-    return part_of(form, "type").size == 0 && node_get(form, "required", &required) &&
+    return value_member(form, "type").size == 0 && node_get(form, "required", &required) &&
            node_elements_of(required).left > 0;
 }
 
 struct node_pair wf_task_answer_field(struct bytes form)
 {
     struct node_pair field, approved = {.key = {NULL, 0}};
-    for (struct node_pairs at = node_pairs_of(part_of(form, "properties"));
+    for (struct node_pairs at = node_pairs_of(value_member(form, "properties"));
          node_pair_next(&at, &field);) {
         if (value_map_is_true(field.value, BYTES_LITERAL("x-buttons")))
             return field;

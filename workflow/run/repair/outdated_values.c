@@ -19,14 +19,9 @@ struct record_fields {
     struct bytes old, fresh;
 };
 
-static struct bytes part_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 static bool has_other(struct bytes field, struct bytes old, const char *setting)
 {
-    const struct bytes before = part_of(old, setting), after = part_of(field, setting);
+    const struct bytes before = value_member(old, setting), after = value_member(field, setting);
     return after.size > 0 && (before.size == 0 || !value_equal(before, after));
 }
 
@@ -35,8 +30,9 @@ static enum pawl_error fields_report(struct decide *decide, struct run *run,
 {
     struct node_elements at = design_list(fields.fresh);
     for (struct bytes field; node_element_next(&at, &field);) {
-        const struct bytes old = design_field_find(fields.old, part_of(field, "key"));
-        const struct record_fields columns = {part_of(old, "columns"), part_of(field, "columns")};
+        const struct bytes old = design_field_find(fields.old, value_member(field, "key"));
+        const struct record_fields columns = {value_member(old, "columns"),
+                                              value_member(field, "columns")};
         TRY(fields_report(decide, run, columns, words));
         if (!has_other(field, old, "formula") && !has_other(field, old, "table"))
             continue;
@@ -67,9 +63,9 @@ static enum pawl_error loops_report(struct decide *decide, struct run *run,
         if (task->items == NULL || !task_has_design(task))
             continue;
 
-        const struct bytes list = part_of(block_settings(task), "list");
-        fields.old = part_of(design_field_find(fields.old, list), "columns");
-        fields.fresh = part_of(design_field_find(fields.fresh, list), "columns");
+        const struct bytes list = value_member(block_settings(task), "list");
+        fields.old = value_member(design_field_find(fields.old, list), "columns");
+        fields.fresh = value_member(design_field_find(fields.fresh, list), "columns");
         if (wf_loop_has_finished_item(token, depth, task))
             return fields_report(decide, run, fields,
                                  " in the items that a running For each has finished, and totals "

@@ -138,7 +138,7 @@ static enum pawl_error starter_check(const struct review *review, const struct t
     if (!names_starter(task_argument(task, key)))
         return PAWL_OK;
 
-    return REVIEW_WARN(review, node_key(member_of(task->source, "with"), key),
+    return REVIEW_WARN(review, node_key(value_member(task->source, "with"), key),
                        FINDING(review->compile, NO_STARTER, named_text("task", task->name),
                                named_string("key", key)),
                        "'%.*s' fails in every scheduled run, because such a run has no starter; "
@@ -152,7 +152,7 @@ static enum pawl_error exclusion_check(const struct review *review, const struct
         !names_starter(task_argument(task, "except")))
         return PAWL_OK;
 
-    return REVIEW_WARN(review, node_key(member_of(task->source, "with"), "except"),
+    return REVIEW_WARN(review, node_key(value_member(task->source, "with"), "except"),
                        FINDING(review->compile, EXCLUDED_STARTER, named_text("task", task->name)),
                        "'%.*s' is for the starter, who may not answer it; remove the starter from "
                        "'users' or from 'except'",
@@ -168,7 +168,7 @@ enum pawl_error scheduled_input_check(const struct review *review)
     if (schedule == NULL || schedule->kind == SCHEDULE_ON)
         return PAWL_OK;
 
-    const struct bytes required = member_of(compile->tasks[0]->input_schema, "required");
+    const struct bytes required = value_member(compile->tasks[0]->input_schema, "required");
     struct bytes element, name;
     for (struct node_elements at = node_elements_of(required); node_element_next(&at, &element);)
         if (value_string(element, &name) && value_map_part(schedule->input, name).size == 0)
@@ -198,16 +198,17 @@ static bool mentions(struct bytes text, const char *word)
 static enum pawl_error row_check(const struct review *review, const struct task *task,
                                  struct bytes row)
 {
-    const struct bytes statements = member_of(member_of(task->source, "with"), "statements");
-    const bool converts = mentions(statements, "::") || mentions(statements, "cast(") ||
-                          mentions(member_of(member_of(task->source, "output"), "as"), "tonumber");
+    const struct bytes statements = value_member(value_member(task->source, "with"), "statements");
+    const bool converts =
+        mentions(statements, "::") || mentions(statements, "cast(") ||
+        mentions(value_member(value_member(task->source, "output"), "as"), "tonumber");
     struct node_pair column;
-    for (struct node_pairs at = node_pairs_of(member_of(row, "properties"));
+    for (struct node_pairs at = node_pairs_of(value_member(row, "properties"));
          node_pair_next(&at, &column);) {
-        const struct bytes types = member_of(column.value, "type");
+        const struct bytes types = value_member(column.value, "type");
         const struct bytes type = value_map_string(column.value, BYTES_LITERAL("type"));
         const struct reason_value name = named_text("column", column.key);
-        if (type.size > 0 && !names_contain(member_of(row, "required"), column.key) &&
+        if (type.size > 0 && !names_contain(value_member(row, "required"), column.key) &&
             !value_map_is_true(column.value, BYTES_LITERAL("nullable")))
             TRY(REVIEW_WARN(
                 review, column.key_node,
@@ -238,7 +239,7 @@ static enum pawl_error rows_check(const struct review *review, const struct task
     struct bytes element;
     for (struct node_pairs at = node_pairs_of(schema); node_pair_next(&at, &pair);)
         TRY(bytes_equal(pair.key, BYTES_LITERAL("rows"))
-                ? row_check(review, task, member_of(pair.value, "items"))
+                ? row_check(review, task, value_member(pair.value, "items"))
                 : rows_check(review, task, pair.value));
     for (struct node_elements at = node_elements_of(schema); node_element_next(&at, &element);)
         TRY(rows_check(review, task, element));
@@ -248,12 +249,12 @@ static enum pawl_error rows_check(const struct review *review, const struct task
 static enum pawl_error columns_check(const struct review *review, const struct task *task)
 {
     const struct bytes as =
-        value_map_string(member_of(task->source, "output"), BYTES_LITERAL("as"));
-    if (member_of(member_of(task->source, "with"), "statements").size == 0)
+        value_map_string(value_member(task->source, "output"), BYTES_LITERAL("as"));
+    if (value_member(value_member(task->source, "with"), "statements").size == 0)
         return PAWL_OK;
 
     const bool gives_rows = as.size >= 5 && memcmp(as.data + as.size - 5, ".rows", 5) == 0;
-    return gives_rows ? row_check(review, task, member_of(task->output_schema, "items"))
+    return gives_rows ? row_check(review, task, value_member(task->output_schema, "items"))
                       : rows_check(review, task, task->output_schema);
 }
 

@@ -27,7 +27,7 @@ static struct answers answers_of(const struct review *review, const struct task 
         .human = human, .set = review->compile->tasks[human->next], .field = field.key};
 
     struct bytes option;
-    for (struct node_elements at = node_elements_of(member_of(field.value, "oneOf"));
+    for (struct node_elements at = node_elements_of(value_member(field.value, "oneOf"));
          answers.count < ANSWERS_MAX && node_element_next(&at, &option);)
         answers.label[answers.count++] = value_map_string(option, BYTES_LITERAL("const"));
     return answers;

@@ -84,7 +84,7 @@ static enum pawl_error schedule_check(const struct review *review)
     if (field_count != 5 || end == 2 || text.data[end] != ' ')
         return PAWL_OK;
 
-    return REVIEW_WARN(review, member_of(member_of(compile->document, "schedule"), "cron"),
+    return REVIEW_WARN(review, value_member(value_member(compile->document, "schedule"), "cron"),
                        FINDING(compile, FREQUENT_SCHEDULE, named_text("expression", text)),
                        "'%.*s' starts a run in every minute of that hour; for one run, replace the "
                        "first '*' with 0, or write 0-59 if this is intended",

@@ -19,7 +19,7 @@ static const char *const selectors[] = {"channel",     "endpoint", "method",    
 
 static struct bytes compensation_of(const struct task *step)
 {
-    return member_of(task_options(step), "compensate");
+    return value_member(task_options(step), "compensate");
 }
 
 static bool is_compensation_of(const struct compile *compile, const struct task *task,
@@ -56,22 +56,22 @@ static bool arguments_agree(struct bytes one, struct bytes other)
 static bool is_same_call(const struct task *task, const struct task *step)
 {
     const struct bytes undo = compensation_of(step);
-    return bytes_equal(member_of(task->source, "call"), member_of(undo, "call")) &&
-           arguments_agree(member_of(task->source, "with"), member_of(undo, "with"));
+    return bytes_equal(value_member(task->source, "call"), value_member(undo, "call")) &&
+           arguments_agree(value_member(task->source, "with"), value_member(undo, "with"));
 }
 
 /* The designer saves what an analyst has accepted with the process, and not in metadata.lint. */
 static bool is_accepted_in_designer(const struct review *review, const struct task *task)
 {
     const struct bytes metadata =
-        member_of(member_of(review->compile->document, "document"), "metadata");
-    const struct bytes block = text_member_of(review_block(review, task), "id");
+        value_member(value_member(review->compile->document, "document"), "metadata");
+    const struct bytes block = value_member_string(review_block(review, task), "id");
     struct node_elements doubts =
-        node_elements_of(member_of(member_of(metadata, "designer"), "accepted"));
+        node_elements_of(value_member(value_member(metadata, "designer"), "accepted"));
 
     for (struct bytes doubt; node_element_next(&doubts, &doubt);)
-        if (bytes_equal(text_member_of(doubt, "id"), block) &&
-            bytes_equal(text_member_of(doubt, "topic"), REASON(REPEATED_COMPENSATION).name))
+        if (bytes_equal(value_member_string(doubt, "id"), block) &&
+            bytes_equal(value_member_string(doubt, "topic"), REASON(REPEATED_COMPENSATION).name))
             return true;
     return false;
 }

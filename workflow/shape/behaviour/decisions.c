@@ -175,10 +175,10 @@ static bool is_field_used(const struct review *review, struct datum_source field
 /* A field with a default is one that a person corrects. Others may only be for the history. */
 static enum pawl_error corrections_check(const struct review *review, const struct task *human)
 {
-    const struct bytes with = member_of(human->source, "with");
-    const struct bytes fields = member_of(member_of(with, "form"), "properties");
+    const struct bytes with = value_member(human->source, "with");
+    const struct bytes fields = value_member(value_member(with, "form"), "properties");
     struct node_pair given;
-    for (struct node_pairs at = node_pairs_of(member_of(with, "defaults"));
+    for (struct node_pairs at = node_pairs_of(value_member(with, "defaults"));
          node_pair_next(&at, &given);) {
         const struct datum_source field = {human, given.key};
         if (value_map_is_true(value_map_part(fields, given.key), BYTES_LITERAL("readOnly")) ||

@@ -189,7 +189,7 @@ static bool catch_ends_run(const struct review *review, const struct task *handl
 enum pawl_error caught_failure_check(const struct review *review, const struct task *undo)
 {
     const struct task *handler = review->compile->tasks[undo->scope];
-    const bool is_scope_stated = member_of(member_of(undo->source, "with"), "scope").size > 0;
+    const bool is_scope_stated = value_member(value_member(undo->source, "with"), "scope").size > 0;
     if (review->has_blocks || is_scope_stated || handler->catch_spec == NULL ||
         !catch_ends_run(review, handler, undo))
         return PAWL_OK;

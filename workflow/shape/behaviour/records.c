@@ -9,7 +9,7 @@ static bool is_loop_block(const struct review *review, const struct task *task)
 {
     assert(review->has_blocks);
 
-    return task->is_batch && text_member_of(review->blocks[task->index], "list").size > 0;
+    return task->is_batch && value_member_string(review->blocks[task->index], "list").size > 0;
 }
 
 const struct task *record_owner(const struct review *review, const struct task *task)
@@ -28,8 +28,8 @@ struct record record_of(const struct review *review, const struct task *owner)
 
     const struct bytes block = review->blocks[owner->index];
     const struct record outer = record_of(review, record_owner(review, owner));
-    const struct bytes list = record_field(&outer, text_member_of(block, "list"));
-    return (struct record){text_member_of(block, "id"), owner, member_of(list, "columns")};
+    const struct bytes list = record_field(&outer, value_member_string(block, "list"));
+    return (struct record){value_member_string(block, "id"), owner, value_member(list, "columns")};
 }
 
 struct bytes record_field(const struct record *record, struct bytes key)
@@ -37,20 +37,20 @@ struct bytes record_field(const struct record *record, struct bytes key)
     struct bytes field;
     for (struct node_elements at = node_elements_of(record->fields);
          node_element_next(&at, &field);)
-        if (bytes_equal(text_member_of(field, "key"), key))
+        if (bytes_equal(value_member_string(field, "key"), key))
             return field;
     return bytes_of(NULL, 0);
 }
 
 bool record_field_is_computed(struct bytes field)
 {
-    return member_of(field, "formula").size > 0 || member_of(field, "table").size > 0;
+    return value_member(field, "formula").size > 0 || value_member(field, "table").size > 0;
 }
 
 bool record_field_is_optional(struct bytes field)
 {
     return value_map_is_true(field, BYTES_LITERAL("optional")) ||
-           member_of(field, "askIf").size > 0;
+           value_member(field, "askIf").size > 0;
 }
 
 static bool is_key_character(uint8_t c)
@@ -77,8 +77,8 @@ static bool formula_names(struct bytes formula, struct bytes key)
 
 bool record_field_has_input(struct bytes field, struct bytes key)
 {
-    return names_contain(member_of(member_of(field, "table"), "inputs"), key) ||
-           formula_names(text_member_of(field, "formula"), key);
+    return names_contain(value_member(value_member(field, "table"), "inputs"), key) ||
+           formula_names(value_member_string(field, "formula"), key);
 }
 
 /* ---- the results of items ---- */
@@ -87,10 +87,10 @@ static bool edits_field(const struct review *review, const struct task *task, st
 {
     /* The correction after "Send back" is no block. It starts a round, which can loop again. */
     if (!task->is_human ||
-        !bytes_equal(text_member_of(review_block(review, task), "id"), task->name))
+        !bytes_equal(value_member_string(review_block(review, task), "id"), task->name))
         return false;
 
-    const struct bytes schema = value_map_part(member_of(task_form_of(task), "properties"), key);
+    const struct bytes schema = value_map_part(value_member(task_form_of(task), "properties"), key);
     return schema.size > 0 && !value_map_is_true(schema, BYTES_LITERAL("readOnly"));
 }
 
@@ -102,7 +102,7 @@ enum pawl_error item_results_check(const struct review *review, const struct tas
     struct route route = {.review = review};
     route_leave(&route, loop, &loop->flow);
 
-    const struct bytes list = text_member_of(review->blocks[loop->index], "list");
+    const struct bytes list = value_member_string(review->blocks[loop->index], "list");
     const struct task *owner = record_owner(review, loop);
     for (uint32_t i = loop->last + 1; i <= owner->last; i++) {
         const struct task *task = review->compile->tasks[i];

@@ -73,11 +73,12 @@ static bool follows_effect(struct route *route, const struct task *task, const s
         name.part != DESIGNER_BRANCH || name.form != DESIGNER_NO_BRANCH)
         return true;
 
-    struct node_elements at = node_elements_of(member_of(review_block(review, step), "branches"));
+    struct node_elements at =
+        node_elements_of(value_member(review_block(review, step), "branches"));
     struct bytes branch;
     for (uint32_t i = 0; node_element_next(&at, &branch); i++)
         if (i == name.number)
-            return !bytes_equal(text_member_of(branch, "on"), BYTES_LITERAL("error"));
+            return !bytes_equal(value_member_string(branch, "on"), BYTES_LITERAL("error"));
     return true;
 }
 

@@ -63,11 +63,11 @@ static bool has_braced_name(struct bytes text)
 static enum pawl_error braces_check(const struct review *review, const struct task *task,
                                     const char *key)
 {
-    const struct bytes with = member_of(task->source, "with");
+    const struct bytes with = value_member(task->source, "with");
     if (!has_braced_name(value_map_string(with, bytes_string(key))))
         return PAWL_OK;
     return REVIEW_WARN(
-        review, member_of(with, key),
+        review, value_member(with, key),
         FINDING(review->compile, LITERAL_BRACES, named_text("task", task->name),
                 named_string("key", key)),
         "a name in double braces is sent as it is; to insert data, write ${ .name }");
@@ -96,7 +96,7 @@ static enum pawl_error mail_text_check(const struct review *review, const struct
         const struct logged_read *read = container_find(review, &text->parts[i]);
         if (read != NULL)
             return REVIEW_WARN(
-                review, member_of(member_of(task->source, "with"), key),
+                review, value_member(value_member(task->source, "with"), key),
                 FINDING(review->compile, JSON_IN_TEXT, named_text("task", task->name),
                         named_string("expression", read->read.path)),
                 "the recipient sees '%s' as JSON; send a list as the mail's 'table', "
@@ -108,10 +108,10 @@ static enum pawl_error mail_text_check(const struct review *review, const struct
 
 enum pawl_error texts_check(const struct review *review, const struct task *task)
 {
-    TRY(formulas_check(review, task, member_of(task->source, "set")));
+    TRY(formulas_check(review, task, value_member(task->source, "set")));
     /* The expressions of a statement can be pieces of its code. */
     if (task->call_type.size > 0 && !bytes_have_prefix(task->call_type, BYTES_LITERAL("sql.")))
-        TRY(formulas_check(review, task, member_of(task->source, "with")));
+        TRY(formulas_check(review, task, value_member(task->source, "with")));
     if (task->is_human)
         return braces_check(review, task, "title");
     if (!task_is_mail(task))

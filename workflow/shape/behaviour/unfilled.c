@@ -40,14 +40,14 @@ static bool text_contains(struct bytes text, struct bytes part)
 static bool form_requires(struct bytes form, struct bytes key, struct bytes answer)
 {
     struct bytes rule;
-    for (struct node_elements at = node_elements_of(member_of(form, "allOf"));
+    for (struct node_elements at = node_elements_of(value_member(form, "allOf"));
          node_element_next(&at, &rule);) {
-        const struct bytes tested = member_of(member_of(rule, "if"), "properties");
-        if (names_contain(member_of(member_of(tested, "answer"), "enum"), answer) &&
-            names_contain(member_of(member_of(rule, "then"), "required"), key))
+        const struct bytes tested = value_member(value_member(rule, "if"), "properties");
+        if (names_contain(value_member(value_member(tested, "answer"), "enum"), answer) &&
+            names_contain(value_member(value_member(rule, "then"), "required"), key))
             return true;
     }
-    return names_contain(member_of(form, "required"), key);
+    return names_contain(value_member(form, "required"), key);
 }
 
 /* The parser limits the depth. */
@@ -129,11 +129,12 @@ static bool empty_enters(struct route *route, const struct task *task)
 static struct bytes case_settings(const struct review *review, const struct task *task,
                                   size_t number)
 {
-    struct node_elements at = node_elements_of(member_of(review->blocks[task->owner], "branches"));
+    struct node_elements at =
+        node_elements_of(value_member(review->blocks[task->owner], "branches"));
     struct bytes branch;
     for (size_t i = 0; node_element_next(&at, &branch); i++)
         if (i == number)
-            return member_of(branch, "when");
+            return value_member(branch, "when");
     return bytes_of(NULL, 0);
 }
 
@@ -198,11 +199,11 @@ static bool is_entered_with(const struct need *need, const struct field_path *co
  * is empty, the control thus has another value. Returns whether that gives the test this result. */
 static bool asking_decides(const struct need *need, struct bytes test, bool result)
 {
-    const struct field_path tested = reference_path(text_member_of(test, "field"));
+    const struct field_path tested = reference_path(value_member_string(test, "field"));
     const struct bytes field = record_field(&need->record, need->path.name[1]);
-    const struct bytes ask_if = member_of(field, "askIf");
+    const struct bytes ask_if = value_member(field, "askIf");
     if (tested.count != 2 || !bytes_equal(tested.name[0], need->record.name) ||
-        !bytes_equal(tested.name[1], text_member_of(ask_if, "key")) ||
+        !bytes_equal(tested.name[1], value_member_string(ask_if, "key")) ||
         value_map_is_true(field, BYTES_LITERAL("optional")))
         return false;
 
@@ -214,25 +215,25 @@ static bool asking_decides(const struct need *need, struct bytes test, bool resu
 
     /* Only a required boolean has no third value. */
     const bool names_value =
-        bytes_equal(text_member_of(test, "value"), text_member_of(ask_if, "value"));
-    const bool has_two_values = is_word(text_member_of(control, "type"), "boolean") && !is_later &&
-                                !record_field_is_optional(control);
+        bytes_equal(value_member_string(test, "value"), value_member_string(ask_if, "value"));
+    const bool has_two_values = is_word(value_member_string(control, "type"), "boolean") &&
+                                !is_later && !record_field_is_optional(control);
     return (names_value || has_two_values) &&
-           is_word(text_member_of(test, "is"), names_value == result ? "!=" : "=") &&
+           is_word(value_member_string(test, "is"), names_value == result ? "!=" : "=") &&
            is_entered_with(need, &tested);
 }
 
 /* Returns whether an empty field is enough to give the condition this result. */
 static bool emptiness_decides(const struct need *need, struct bytes when, bool result)
 {
-    struct node_elements tests = node_elements_of(member_of(when, "tests"));
+    struct node_elements tests = node_elements_of(value_member(when, "tests"));
     if (tests.left > 1 && value_map_is_true(when, BYTES_LITERAL("any")) != result)
         return false;
 
     struct bytes test;
     while (node_element_next(&tests, &test)) {
-        const struct field_path path = reference_path(text_member_of(test, "field"));
-        if (is_word(text_member_of(test, "is"), result ? "empty" : "filled") &&
+        const struct field_path path = reference_path(value_member_string(test, "field"));
+        if (is_word(value_member_string(test, "is"), result ? "empty" : "filled") &&
             is_needed(&path, need))
             return true;
         if (asking_decides(need, test, result))
@@ -247,10 +248,10 @@ static bool case_excludes_empty(const struct need *need, const struct task *task
     if (!shapes_charge(need->review->flow->shapes, block.size / 64))
         return true;
 
-    struct node_elements at = node_elements_of(member_of(block, "branches"));
+    struct node_elements at = node_elements_of(value_member(block, "branches"));
     struct bytes branch;
     for (size_t i = 0; i <= number && node_element_next(&at, &branch); i++)
-        if (emptiness_decides(need, member_of(branch, "when"), i < number))
+        if (emptiness_decides(need, value_member(branch, "when"), i < number))
             return true;
     return false;
 }
@@ -264,11 +265,11 @@ static bool is_label(const struct node *node, void *label)
 
 static bool form_offers(struct bytes form, struct bytes label)
 {
-    const struct bytes answer = member_of(member_of(form, "properties"), "answer");
+    const struct bytes answer = value_member(value_member(form, "properties"), "answer");
     struct bytes option;
-    for (struct node_elements at = node_elements_of(member_of(answer, "oneOf"));
+    for (struct node_elements at = node_elements_of(value_member(answer, "oneOf"));
          node_element_next(&at, &option);)
-        if (bytes_equal(text_member_of(option, "const"), label))
+        if (bytes_equal(value_member_string(option, "const"), label))
             return true;
     return false;
 }
@@ -355,7 +356,8 @@ static bool starts_empty(struct bytes field)
 
     /* An optional list has no items, but is not null. */
     return value_map_is_true(field, BYTES_LITERAL("later")) ||
-           (record_field_is_optional(field) && !is_word(text_member_of(field, "type"), "list"));
+           (record_field_is_optional(field) &&
+            !is_word(value_member_string(field, "type"), "list"));
 }
 
 static bool is_ever_filled(const struct need *need)
@@ -396,7 +398,7 @@ static bool may_be_empty(struct need *need, struct bytes field, int depth)
     for (struct node_elements at = node_elements_of(need->record.fields);
          node_element_next(&at, &other);) {
         struct need input = *need;
-        input.path.name[1] = text_member_of(other, "key");
+        input.path.name[1] = value_member_string(other, "key");
         input.dependent = need;
 
         const bool is_cycle = is_needed(&input.path, need);
@@ -468,24 +470,24 @@ static enum pawl_error case_check(const struct review *review, const struct task
                                   size_t number)
 {
     const struct switch_case *entry = &((const struct switch_spec *)task->spec)->cases[number];
-    const struct bytes tests = member_of(case_settings(review, task, number), "tests");
+    const struct bytes tests = value_member(case_settings(review, task, number), "tests");
     struct need need = {.review = review, .task = task, .case_number = number};
 
     struct bytes test;
     for (struct node_elements at = node_elements_of(tests);
          entry->when != NULL && node_element_next(&at, &test);) {
-        const struct bytes comparison = text_member_of(test, "is");
+        const struct bytes comparison = value_member_string(test, "is");
         if (is_word(comparison, "empty") || is_word(comparison, "filled"))
             continue;
 
         /* An empty field simply does not equal the wanted value. After an edit by hand, the
          * condition may no longer read a field of its settings. */
-        need.path = reference_path(text_member_of(test, "field"));
+        need.path = reference_path(value_member_string(test, "field"));
         if (!is_word(comparison, "=") &&
             field_path_find(review, entry->when->root, is_needed, &need))
             TRY(need_check(need, DEMAND_VALUE, entry->name));
 
-        struct bytes value = text_member_of(test, "value");
+        struct bytes value = value_member_string(test, "value");
         if (reference_next(&value, &need.path) &&
             field_path_find(review, entry->when->root, is_needed, &need))
             TRY(need_check(need, DEMAND_VALUE, entry->name));
@@ -498,11 +500,11 @@ static enum pawl_error undo_address_check(const struct review *review, const str
                                           const char *key)
 {
     const struct bytes block = review_block(review, step);
-    struct bytes address = text_member_of(member_of(block, "undo"), key);
+    struct bytes address = value_member_string(value_member(block, "undo"), key);
     struct need need = {.review = review, .task = step};
     while (reference_next(&address, &need.path)) {
         const struct bytes name = need.path.name[1];
-        if (value_map_part(member_of(block, "results"), name).size > 0 && need_locate(&need) &&
+        if (value_map_part(value_member(block, "results"), name).size > 0 && need_locate(&need) &&
             value_map_is_true(record_field(&need.record, name), BYTES_LITERAL("optional")))
             TRY(need_warn(&need, step->name));
     }
@@ -512,7 +514,7 @@ static enum pawl_error undo_address_check(const struct review *review, const str
 /* `call` is a task or its compensation. */
 static enum demand argument_demand(const struct expression_site *site, struct bytes call)
 {
-    const struct bytes with = member_of(call, "with"), type = text_member_of(call, "call");
+    const struct bytes with = value_member(call, "with"), type = value_member_string(call, "call");
     if (site->task->is_human || site->task->kind == &task_people) {
         if (site_is_under(site, with, "users") || site_is_under(site, with, "groups"))
             return DEMAND_VALUE;
@@ -530,7 +532,7 @@ static enum demand argument_demand(const struct expression_site *site, struct by
 static enum demand site_demand(const struct expression_site *site)
 {
     const struct bytes source = site->task->source;
-    const struct bytes undo = member_of(task_options(site->task), "compensate");
+    const struct bytes undo = value_member(task_options(site->task), "compensate");
     if (site_is_under(site, source, "with"))
         return argument_demand(site, source);
     if (site_is_under(site, undo, "with"))

@@ -6,11 +6,6 @@
 #include "workflow/definition/read/node.h"
 #include "workflow/expression/syntax/compile.h"
 
-static struct bytes keyword(struct bytes schema, const char *name)
-{
-    return value_map_part(schema, bytes_string(name));
-}
-
 static double number_of(struct datum datum, double fallback)
 {
     return datum.kind == DATUM_INTEGER ? (double)datum.integer
@@ -37,15 +32,17 @@ static struct phrase other_options(struct shapes *shapes, struct bytes schema, s
     if ((literal.kind != DATUM_STRING && isnan(number_of(literal, NAN))) ||
         !shapes_charge(shapes, schema.size / 4))
         return phrase;
-    const bool is_enum = keyword(schema, "enum").size > 0;
-    const char *list = is_enum ? "enum" : keyword(schema, "oneOf").size > 0 ? "oneOf" : "anyOf";
-    struct node_elements options = node_elements_of(keyword(schema, list));
+    const bool is_enum = value_member(schema, "enum").size > 0;
+    const char *list = is_enum                                  ? "enum"
+                       : value_member(schema, "oneOf").size > 0 ? "oneOf"
+                                                                : "anyOf";
+    struct node_elements options = node_elements_of(value_member(schema, list));
     struct buffer text = {0};
     struct bytes option = schema;
     bool is_possible = is_enum && options.left == 0;
     (void)node_element_next(&options, &option);
     do {
-        const struct bytes value = is_enum ? option : keyword(option, "const");
+        const struct bytes value = is_enum ? option : value_member(option, "const");
         is_possible |= can_equal(value, literal);
         if (!is_possible && text.size < sizeof phrase.text) {
             buffer_append(&text, ", ", text.size > 0 ? 2 : 0);
@@ -192,7 +189,7 @@ static const struct shape *shape_of_node(const struct data_flow *flow, struct sc
 static double bound_of(const struct node *node, const struct shape *shape, bool is_upper)
 {
     const double none = is_upper ? HUGE_VAL : -HUGE_VAL;
-    const struct bytes bound = keyword(shape->schema, is_upper ? "maximum" : "minimum");
+    const struct bytes bound = value_member(shape->schema, is_upper ? "maximum" : "minimum");
     if (node->kind == NODE_CONSTANT)
         return number_of(node->constant, none);
     if (bound.size == 0 || (!is_upper && (shape->kinds & KIND_NULL) != 0))

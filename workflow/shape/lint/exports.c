@@ -27,11 +27,6 @@ struct copy {
     const struct task *scope; /* the branch, or the loop again */
 };
 
-static struct bytes part_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 static bool is_within(struct bytes node, struct bytes part)
 {
     return part.size > 0 && node.data >= part.data && node.data < part.data + part.size;
@@ -67,9 +62,9 @@ static void site_note(const struct check *check, const struct expression_site *s
     const struct field_use found =
         is_export ? use->export : template_reads(&template, SLOT_CONTEXT);
     const bool is_after = task->index == 0 ||
-                          is_within(site->node, part_of(task->source, "output")) ||
-                          is_within(site->node, part_of(task->source, "export")) ||
-                          is_within(site->node, part_of(task->source, "catch"));
+                          is_within(site->node, value_member(task->source, "output")) ||
+                          is_within(site->node, value_member(task->source, "export")) ||
+                          is_within(site->node, value_member(task->source, "catch"));
     field_set_add(is_after ? &use->read_after : &use->read, &found.read);
 }
 

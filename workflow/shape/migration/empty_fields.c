@@ -23,16 +23,11 @@ struct record_check {
     struct bytes path[LIST_DEPTH_MAX]; /* the keys of the lists around a field, and its own */
 };
 
-static struct bytes part_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 static bool is_required(struct bytes field)
 {
     return field.size > 0 && !value_map_is_true(field, BYTES_LITERAL("optional")) &&
-           part_of(field, "askIf").size == 0 && part_of(field, "formula").size == 0 &&
-           part_of(field, "table").size == 0;
+           value_member(field, "askIf").size == 0 && value_member(field, "formula").size == 0 &&
+           value_member(field, "table").size == 0;
 }
 
 /* Returns whether the record, or any row on the path, has no value at the path's end. */
@@ -53,18 +48,18 @@ static bool is_empty_at(struct bytes record, const struct bytes *path, size_t li
 static bool block_fills(const struct task *block, struct bytes key)
 {
     const struct bytes settings = block_settings(block);
-    struct node_elements asked = design_list(part_of(settings, "fields"));
+    struct node_elements asked = design_list(value_member(settings, "fields"));
     for (struct bytes each, text; node_element_next(&asked, &each);)
         if (value_string(each, &text) && bytes_equal(text, key))
             return true;
 
     struct node_elements branches = block_branches(block);
     for (struct bytes branch; node_element_next(&branches, &branch);)
-        if (value_map_part(part_of(branch, "results"), key).size > 0)
+        if (value_map_part(value_member(branch, "results"), key).size > 0)
             return true;
 
-    return value_map_part(part_of(settings, "results"), key).size > 0 ||
-           value_map_part(part_of(settings, "values"), key).size > 0;
+    return value_map_part(value_member(settings, "results"), key).size > 0 ||
+           value_map_part(value_member(settings, "values"), key).size > 0;
 }
 
 static bool is_filled_ahead(const struct record_check *check, struct bytes key)
@@ -99,11 +94,12 @@ static enum pawl_error fields_report(struct record_check *check, struct bytes ol
 {
     struct node_elements all = design_list(fields);
     for (struct bytes field; depth < LIST_DEPTH_MAX && node_element_next(&all, &field);) {
-        const struct bytes old = design_field_find(old_fields, part_of(field, "key"));
+        const struct bytes old = design_field_find(old_fields, value_member(field, "key"));
         check->path[depth] = value_map_string(field, BYTES_LITERAL("key"));
         if (is_required(field) && !is_required(old))
             TRY(field_report(check, field, depth));
-        TRY(fields_report(check, part_of(old, "columns"), part_of(field, "columns"), depth + 1));
+        TRY(fields_report(check, value_member(old, "columns"), value_member(field, "columns"),
+                          depth + 1));
     }
     return PAWL_OK;
 }
@@ -118,6 +114,6 @@ enum pawl_error empty_fields_report(struct decide *decide, struct run *run,
     struct bytes variables;
     TRY(wf_value_get(decide, run, run->row.context, &variables));
     struct record_check check = {
-        .decide = decide, .run = run, .ahead = ahead, .record = part_of(variables, "request")};
+        .decide = decide, .run = run, .ahead = ahead, .record = value_member(variables, "request")};
     return check.record.size > 0 ? fields_report(&check, old_fields, fields, 0) : PAWL_OK;
 }

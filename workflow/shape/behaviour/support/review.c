@@ -50,12 +50,12 @@ bool review_has_effect(const struct review *review, uint32_t first, uint32_t las
 bool task_is_mail(const struct task *task)
 {
     return bytes_have_prefix(task->call_type, BYTES_LITERAL("mail.")) &&
-           member_of(member_of(task->source, "with"), "subject").size > 0;
+           value_member(value_member(task->source, "with"), "subject").size > 0;
 }
 
 bool site_is_under(const struct expression_site *site, struct bytes map, const char *key)
 {
-    const struct bytes part = member_of(map, key);
+    const struct bytes part = value_member(map, key);
     return part.size > 0 && site->node.data >= part.data && site->node.data < part.data + part.size;
 }
 
@@ -64,7 +64,7 @@ bool site_is_mail_text(const struct expression_site *site)
     if (site->task == NULL || !task_is_mail(site->task))
         return false;
 
-    const struct bytes with = member_of(site->task->source, "with");
+    const struct bytes with = value_member(site->task->source, "with");
     return site_is_under(site, with, "subject") || site_is_under(site, with, "text");
 }
 
@@ -119,17 +119,17 @@ const struct task *review_first_leaf(const struct review *review, const struct t
 
 static struct bytes designer_settings(struct bytes map)
 {
-    return member_of(member_of(map, "metadata"), "designer");
+    return value_member(value_member(map, "metadata"), "designer");
 }
 
 void review_blocks_find(struct review *review)
 {
     const struct compile *compile = review->compile;
-    const struct bytes settings = designer_settings(member_of(compile->document, "document"));
+    const struct bytes settings = designer_settings(value_member(compile->document, "document"));
     if (settings.size == 0)
         return;
 
-    review->fields = member_of(settings, "fields");
+    review->fields = value_member(settings, "fields");
     review->blocks =
         shapes_alloc(review->flow->shapes, compile->task_count, sizeof *review->blocks);
     review->has_blocks = review->blocks != NULL;
@@ -183,7 +183,7 @@ static bool starts_with_word(struct bytes text, const char *word)
 static bool is_query(struct bytes with)
 {
     struct bytes statement;
-    for (struct node_elements at = node_elements_of(member_of(with, "statements"));
+    for (struct node_elements at = node_elements_of(value_member(with, "statements"));
          node_element_next(&at, &statement);)
         if (starts_with_word(value_map_string(statement, BYTES_LITERAL("sql")), "select"))
             return true;
@@ -195,7 +195,7 @@ bool review_is_write(const struct review *review, const struct task *task)
     if (task->call_type.size == 0 || task->is_human || task_is_mail(task))
         return false;
 
-    const struct bytes with = member_of(task->source, "with");
+    const struct bytes with = value_member(task->source, "with");
     const struct bytes method = value_map_string(with, BYTES_LITERAL("method"));
     const bool is_request = bytes_have_prefix(task->call_type, BYTES_LITERAL("api.")) ||
                             bytes_equal(task->call_type, BYTES_LITERAL("http"));
@@ -205,7 +205,7 @@ bool review_is_write(const struct review *review, const struct task *task)
     if (bytes_equal(block, task->name))
         return !(is_request && starts_with_word(method, "get")) && !is_query(with);
 
-    if (member_of(task_options(task), "atMostOnce").size > 0)
+    if (value_member(task_options(task), "atMostOnce").size > 0)
         return task->is_at_most_once;
 
     const bool posts = starts_with_word(method, "post") || starts_with_word(method, "patch");

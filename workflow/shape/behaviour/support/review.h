@@ -35,22 +35,12 @@ MUST_USE enum pawl_error review_mark(const struct review *review, enum pawl_erro
 /* Returns whether a finding has this reason, with the same values. */
 bool review_has_warned(const struct review *review, struct reason reason);
 
-static inline struct bytes member_of(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
-static inline struct bytes text_member_of(struct bytes map, const char *key)
-{
-    return value_map_string(map, bytes_string(key));
-}
-
 /* `names` is a list in the document. */
 bool names_contain(struct bytes names, struct bytes name);
 
 static inline struct bytes task_form_of(const struct task *human)
 {
-    return member_of(member_of(human->source, "with"), "form");
+    return value_member(value_member(human->source, "with"), "form");
 }
 
 static inline bool task_contains(const struct task *outer, uint32_t index)
