@@ -26,33 +26,27 @@ from harness import (
 )
 
 HERE = ROOT / 'tests' / 'bench' / 'sdk'
-JVM: list[object] = ['java', '-Xmx256m', '-cp', HERE / 'java' / 'target' / 'bench.jar']
-GO = ROOT / 'build' / 'sdk' / 'go-bench'
-WORKERS: dict[str, list[object]] = {
-    'python': [sys.executable, HERE / 'python_worker.py'],
-    'typescript': ['node', HERE / 'load.mjs'],
-    'go': [GO],
-    'java': [*JVM, 'bench.Bench'],
-}
-# Each takes the name of a job. It does that job for each line that it reads, and prints a line.
+# The programs that jobs.py describes.
 JOBS: dict[str, list[object]] = {
     'python': [sys.executable, HERE / 'jobs.py'],
     'typescript': ['node', HERE / 'jobs.mjs'],
-    'go': [GO],
-    'java': [*JVM, 'bench.Jobs'],
+    'go': [ROOT / 'build' / 'sdk' / 'go-bench'],
+    'java': ['java', '-Xmx256m', '-cp', HERE / 'java' / 'target' / 'bench.jar', 'bench.Jobs'],
 }
 VARIABLES = CURRENT.sdk_variables | {
     'PAWL_NAMESPACE': NAMESPACE,
     'PATH': f'{BUILD / "bin"}{os.pathsep}{os.environ["PATH"]}',  # a sandbox runs pawl
 }
-REPEATED = [{'repeat': {'for': {'in': '${ [range(.count)] }'},
-                        'do': [{'a': {'call': 'bench.a', 'with': {'data': '${ .data }'}}}]}}]
+# The definition `handler` does what the function of that program does.
+KINDS = ('handler', 'function')
+STEP = {'call': 'bench.advance', 'with': {'data': '${ .data }'}}
+LOOP = [{'repeat': {'for': {'in': '${ [range(.count)] }'}, 'do': [{'advance': STEP}]}}]
 
 ORDER_BYTES, LINE_BYTES = 200_000, 86
 OPEN_WORKFLOWS, STEPS_PER_WORKFLOW = 4, 25
 CODEC_PASSES = 100  # for each line, in each program of JOBS
 # Rounds of small and of large steps that are not counted, so that the JIT compilers finish.
-WARM_UP_ROUNDS = {'python': (0, 1), 'typescript': (1, 2), 'go': (0, 1), 'java': (5, 8)}
+WARM_UP_ROUNDS = {'python': (0, 1), 'typescript': (1, 2), 'go': (0, 1), 'java': (3, 6)}
 SMALL_STEPS_PER_WORKFLOW = 1000
 LARGE_RATIO_MAX = 3
 
@@ -102,49 +96,51 @@ def _job_ms(job: subprocess.Popen[str], line: object) -> float:
     return _cpu_ms(job.pid) - before
 
 
-def _step_ms(setup: GatewayCluster, worker_pid: int, order: Figures, count: int) -> float:
+def _step_ms(setup: GatewayCluster, pid: int, kind: str, order: Figures, count: int) -> float:
     """Returns the worker's CPU time for a step, among OPEN_WORKFLOWS runs of `count` steps."""
     text = _compact({'data': order, 'count': count})
 
     def execute(_: int) -> None:
-        words = (PAWL, '-o', 'json', '-n', NAMESPACE, 'wf', 'start', 'repeated', '-i', '-')
-        output = json.loads(setup.run(*words, '--wait', stdin=text))
-        if output != {'data': order | {'stage': count}}:
+        words = (PAWL, '-o', 'json', '-n', NAMESPACE, 'wf', 'start', kind, '-i', '-', '--wait')
+        if json.loads(setup.run(*words, stdin=text)) != {'data': order | {'stage': count}}:
             raise BenchError('a workflow has returned another output')
 
-    before = _cpu_ms(worker_pid)
+    before = _cpu_ms(pid)
     with ThreadPoolExecutor(OPEN_WORKFLOWS) as pool:
         list(pool.map(execute, range(OPEN_WORKFLOWS)))
-    return (_cpu_ms(worker_pid) - before) / (OPEN_WORKFLOWS * count)
+    return (_cpu_ms(pid) - before) / (OPEN_WORKFLOWS * count)
 
 
 def measure_large(language: str, runs: int) -> Figures:
     """Returns the CPU time of a worker's step, and of parsing and writing its JSON once."""
     order = _order(ORDER_BYTES)
     with (gateway_cluster() as setup,
-          background(WORKERS[language], setup.environment | VARIABLES) as worker,
+          background([*JOBS[language], 'worker'], setup.environment | VARIABLES) as worker,
           _job(language, 'codec') as codec):
-        setup.deploy('repeated', REPEATED)
+        setup.deploy('handler', LOOP)
         while not setup.run_json(PAWL, '-o', 'json', 'worker', 'ls')['workers']:
             if worker.poll() is not None:
                 raise BenchError(f'the {language} worker did not start')
             time.sleep(0.1)
 
-        def one_round() -> tuple[float, float]:
-            step_ms = _step_ms(setup, worker.pid, order, STEPS_PER_WORKFLOW)
-            codec_ms = _job_ms(codec, _compact({'data': order})) / CODEC_PASSES
-            progress(f'{language}: step {step_ms:.1f} ms, JSON {codec_ms:.1f} ms')
-            return step_ms, codec_ms
+        def one_round() -> Figures:
+            costs = {kind: _step_ms(setup, worker.pid, kind, order, STEPS_PER_WORKFLOW)
+                     for kind in KINDS}
+            costs['json'] = _job_ms(codec, _compact({'data': order})) / CODEC_PASSES
+            progress(f'{language}: ' + ', '.join(f'{k} {ms:.1f} ms' for k, ms in costs.items()))
+            return costs
 
         small_rounds, large_rounds = WARM_UP_ROUNDS[language]
-        for _ in range(small_rounds):
-            _step_ms(setup, worker.pid, _order(LINE_BYTES), SMALL_STEPS_PER_WORKFLOW)
+        for kind in KINDS * small_rounds:
+            _step_ms(setup, worker.pid, kind, _order(LINE_BYTES), SMALL_STEPS_PER_WORKFLOW)
         rounds = [one_round() for _ in range(large_rounds + runs)][large_rounds:]
-    return {
-        f'{language}_large_step_cpu_ms': statistics.median(step for step, _ in rounds),
-        f'{language}_large_json_cpu_ms': statistics.median(codec for _, codec in rounds),
-        f'{language}_large_ratio': statistics.median(step / codec for step, codec in rounds),
-    }
+
+    figures = {f'{language}_large_{name}_cpu_ms': statistics.median(each[name] for each in rounds)
+               for name in rounds[0]}
+    for kind in KINDS:
+        ratios = (each[kind] / each['json'] for each in rounds)
+        figures[f'{language}_large_{kind}_ratio'] = statistics.median(ratios)
+    return figures
 
 
 def _sandbox_ms(language: str) -> tuple[float, float]:
@@ -171,5 +167,5 @@ def measure_sandboxes(languages: list[str], runs: int) -> Figures:
 
 
 def verdict(name: str, ratio: float) -> str:
-    goal = LARGE_RATIO_MAX if name.endswith('_large_ratio') else SANDBOX_RATIO_MAX
+    goal = LARGE_RATIO_MAX if '_large_' in name else SANDBOX_RATIO_MAX
     return f'goal: at most {goal}, {"met" if ratio <= goal else "MISSED"}'

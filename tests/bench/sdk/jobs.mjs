@@ -4,7 +4,7 @@ import { Buffer } from 'node:buffer';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
 
-import { step, workflow } from '../../../sdk/typescript/dist/functions.js';
+import { step, Worker, workflow } from '../../../sdk/typescript/dist/functions.js';
 import { Sandbox } from '../../../sdk/typescript/dist/testing.js';
 
 const one = step('bench.one');
@@ -12,6 +12,15 @@ const count = workflow('count', '1.0.0', async (ctx, steps) => {
   let sum = 0;
   for (let i = 0; i < steps; i++) sum += await one(i);
   return sum;
+});
+
+const advance = step('bench.advance', ({ input: { data } }) => ({
+  data: { ...data, stage: data.stage + 1 },
+}));
+const repeat = workflow('function', '1.0.0', async (ctx, start) => {
+  let document = { data: start.data };
+  for (let i = 0; i < start.count; i++) document = await advance(document);
+  return document;
 });
 
 const jobs = {
@@ -25,6 +34,7 @@ const jobs = {
   },
 };
 
+if (process.argv[2] === 'worker') await new Worker({ workflows: [repeat], steps: [advance] }).run();
 for await (const line of createInterface({ input: process.stdin })) {
   await jobs[process.argv[2]](line);
   process.stdout.write('\n');

@@ -1,7 +1,10 @@
-"""Does a job of scripts/bench sdk for each line of its input, and then prints an empty line.
+"""The jobs of the parts `large` and `sandbox` of scripts/bench sdk.
 
-Usage: jobs.py codec      parses and writes the line's JSON 100 times
-       jobs.py sandbox    tests a function with as many steps as the line specifies
+Usage: jobs.py worker     serves a step, and a function that repeats it
+       jobs.py codec      parses and writes each line of its input 100 times
+       jobs.py sandbox    tests a function with as many steps as each line specifies
+
+The last two print an empty line after each line.
 """
 
 import json
@@ -22,6 +25,20 @@ async def count(ctx: Any, steps: int) -> int:
     return sum([await one(i) for i in range(steps)])
 
 
+@pawl.step('bench.advance')
+def advance(step: pawl.Step[Any]) -> Any:
+    step.input['data']['stage'] += 1
+    return step.input
+
+
+@pawl.function('function', '1.0.0')
+async def repeat(ctx: Any, start: Any) -> Any:
+    document = {'data': start['data']}
+    for _ in range(start['count']):
+        document = await advance(document)
+    return document
+
+
 def codec(line: str) -> None:
     text = line.encode()
     for _ in range(100):
@@ -33,6 +50,8 @@ def sandbox(line: str) -> None:
         assert box.start(count, int(line)).result() == int(line)
 
 
+if sys.argv[1] == 'worker':
+    pawl.Worker(workflows=[repeat], steps=[advance]).run()
 for each in sys.stdin:
     {'codec': codec, 'sandbox': sandbox}[sys.argv[1]](each)
     print(flush=True)

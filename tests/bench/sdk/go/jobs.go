@@ -19,6 +19,25 @@ import (
 // jobs are the Go counterpart of jobs.py.
 var jobs = map[string]func(line []byte){"codec": runCodec, "sandbox": runSandbox}
 
+func serveLargeSteps() error {
+	advance := workflow.Step[payload, payload]{Type: "bench.advance"}
+	repeat := workflow.Function[counted, payload]{Name: "function", Version: "1.0.0"}
+
+	worker := pawl.NewWorker(pawl.WorkerOptions{})
+	advance.Handle(worker, func(_ context.Context, step pawl.Step[payload]) (payload, error) {
+		step.Input.Data.Stage++
+		return step.Input, nil
+	})
+	repeat.Handle(worker, func(ctx *workflow.Context, start counted) (_ payload, err error) {
+		document := start.payload
+		for i := 0; i < start.Count && err == nil; i++ {
+			document, err = advance.Start(ctx, document).Get()
+		}
+		return document, err
+	})
+	return worker.Run(context.Background())
+}
+
 func serveLines(job func(line []byte)) {
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Buffer(nil, 1<<20); lines.Scan(); {

@@ -1,8 +1,8 @@
 // Command bench is the Go worker and client of scripts/bench sdk. Without arguments it is the
 // worker. Usage of the client: bench CONCURRENCY WARM_UP_SECONDS SECONDS < DOCUMENTS
 //
-// As `bench code SLEEPERS`, it is the worker of scripts/bench code. As `bench codec` and
-// `bench sandbox`, it is the counterpart of jobs.py.
+// As `bench code SLEEPERS`, it is the worker of scripts/bench code. With the arguments of
+// jobs.py, it is the counterpart of that program.
 package main
 
 import (
@@ -77,6 +77,9 @@ func main() {
 	}
 	if os.Args[1] == "code" {
 		log.Fatal(serveFunctions(number(2)))
+	}
+	if os.Args[1] == "worker" {
+		log.Fatal(serveLargeSteps())
 	}
 	if job, ok := jobs[os.Args[1]]; ok {
 		serveLines(job)
