@@ -40,6 +40,7 @@
 #define DETAIL_TIMER_TRY_ATTEMPT  "attempt-timeout"
 #define DETAIL_TIMER_STEP_ATTEMPT "attempt-expired"
 #define DETAIL_TIMER_BREAKER      "breaker-open"
+#define DETAIL_TIMER_LIMIT_KEY    "limit-key"
 #define DETAIL_TIMER_DRAIN        "drain"
 #define DETAIL_TIMER_WAKE         "wake"
 #define DETAIL_TIMER_CHILD_STOP   "child-stop"

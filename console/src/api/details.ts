@@ -19,6 +19,7 @@ export const DETAIL = {
   TIMER_TRY_ATTEMPT: 'attempt-timeout',
   TIMER_STEP_ATTEMPT: 'attempt-expired',
   TIMER_BREAKER: 'breaker-open',
+  TIMER_LIMIT_KEY: 'limit-key',
   TIMER_DRAIN: 'drain',
   TIMER_WAKE: 'wake',
   TIMER_CHILD_STOP: 'child-stop',
