@@ -230,6 +230,23 @@ static void a_function_and_its_continuation_get_them_in_their_order(void **)
     assert_unconsumed("w", 0);
 }
 
+static void a_continuation_keeps_the_order_of_all_types(void **)
+{
+    static const char both[] = ", 'signals': ['a', 'b']";
+    const struct msg_publish signal = {.workflow_id = BYTES_LITERAL("w")};
+    turn("w", START WORK(1, ""), "");
+    send_all(signal, "a", 0, ARRIVALS_MAX);
+    send_all(signal, nullptr, ARRIVALS_MAX, MANY);
+    complete("w", 1);
+    turn("w", RESULT(1), ", 'signals': ['b']"); /* admits some, ahead of the others */
+    turn("w", COMMAND("'continue', 'value': 1"), "");
+
+    turn("w", START, both);
+    for (int next = 0; next < MANY;)
+        next = signals_consume("w", next, both);
+    assert_unconsumed("w", 0);
+}
+
 static void an_unwanted_signal_does_not_keep_a_backlog(void **)
 {
     static const char only_a[] = ", 'signals': ['a']";
@@ -286,6 +303,7 @@ int main()
         BACKLOG_TEST(successors_consume_the_signals_with_start),
         BACKLOG_TEST(an_unwanted_signal_does_not_keep_a_backlog),
         BACKLOG_TEST(a_function_and_its_continuation_get_them_in_their_order),
+        BACKLOG_TEST(a_continuation_keeps_the_order_of_all_types),
         BACKLOG_TEST(a_function_gets_the_type_that_it_waits_for_and_a_fork_replays_that),
         BACKLOG_TEST(an_older_cluster_version_has_no_backlog),
     };

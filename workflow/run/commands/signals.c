@@ -328,6 +328,7 @@ static enum pawl_error signal_pass(struct decide *decide, const struct successio
 {
     const struct pending_event *before = &succession->arrivals[index];
     TRY(wf_initial_signal_give(decide, run, succession->signals[index], NULL));
+    wf_backlog_keep_order(decide, succession->backlog, before->number, run);
 
     struct pending_event *arrivals = run->row.arrivals.elements;
     struct pending_event *newest = &arrivals[run->row.arrivals.count - 1];

@@ -332,6 +332,19 @@ enum pawl_error wf_backlog_split(struct decide *decide, struct run_row *row,
     return PAWL_OK;
 }
 
+void wf_backlog_keep_order(const struct decide *decide, const struct backlog *part,
+                           struct event_number number, struct run *run)
+{
+    struct pending_event *arrivals = run->row.arrivals.elements;
+    for (size_t i = 0; part != nullptr && number.ordinal > POSITIONS_MAX && i < part->queues.count;
+         i++) {
+        const struct backlog_queue *queue = &queues_of(part)[i];
+        if (event_number_is_before(number_of(part, queue->head_index, queue->head), number))
+            arrivals[run->row.arrivals.count - 1].number =
+                (struct event_number){decide->context->index, number.ordinal};
+    }
+}
+
 void wf_backlog_inherit(const struct decide *decide, struct run *run, struct backlog *part)
 {
     if (part == nullptr)

@@ -74,6 +74,10 @@ struct queue_selection {
 MUST_USE enum pawl_error wf_backlog_split(struct decide *decide, struct run_row *row,
                                           struct queue_selection selection,
                                           struct backlog **part_out);
+/* The new run's newest arrival had `number` in the old one. If a function has had it admitted ahead
+ * of older signals of `part`, which is not inherited yet, it keeps its position behind those. */
+void wf_backlog_keep_order(const struct decide *decide, const struct backlog *part,
+                           struct event_number number, struct run *run);
 /* Gives such a part, or NULL, to a new run. */
 void wf_backlog_inherit(const struct decide *decide, struct run *run, struct backlog *part);
 

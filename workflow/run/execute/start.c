@@ -506,6 +506,11 @@ enum pawl_error wf_initial_signals_inherit(struct decide *decide, struct id128 f
     struct run failed;
     size_t kept = 0;
     TRY(wf_run_load(decide, failed_id, &failed));
+    struct backlog *backlog = NULL;
+    if (wf_backlog_has_mode(&failed.row, SIGNAL_INITIAL))
+        TRY(wf_backlog_split(decide, &failed.row, (struct queue_selection){.starting = true},
+                             &backlog));
+
     struct pending_event *arrivals = failed.row.arrivals.elements;
     for (size_t i = 0; i < failed.row.arrivals.count; i++) {
         struct bytes event;
@@ -515,12 +520,9 @@ enum pawl_error wf_initial_signals_inherit(struct decide *decide, struct id128 f
         }
         TRY(wf_value_get(decide, &failed, arrivals[i].value, &event));
         TRY(wf_initial_signal_give(decide, run, event, NULL));
+        wf_backlog_keep_order(decide, backlog, arrivals[i].number, run);
     }
 
-    struct backlog *backlog = NULL;
-    if (wf_backlog_has_mode(&failed.row, SIGNAL_INITIAL))
-        TRY(wf_backlog_split(decide, &failed.row, (struct queue_selection){.starting = true},
-                             &backlog));
     wf_backlog_inherit(decide, run, backlog);
     TRY(wf_backlog_expect(decide, run));
     if (kept == failed.row.arrivals.count && backlog == NULL)
