@@ -123,8 +123,12 @@ static void nobody_tell(struct teller *teller, const struct wait *wait)
 static void too_old_tell(struct teller *teller, const struct wait *wait, const struct crew *crew)
 {
     teller->because = REASON_WAIT_WORKERS_TOO_OLD;
-    say(teller, "the step has a value of more than 1 MiB, which needs a worker and a gateway of "
-                "0.9.0 or later; upgrade the workers of ");
+    if (teller->why->workflow_id.size > NAME_BYTES_MAX)
+        say(teller, "the workflow ID has more than %d bytes", NAME_BYTES_MAX);
+    else
+        say(teller, "the step has a value of more than 1 MiB");
+    say(teller, ", which needs a worker and a gateway of 0.9.0 or later, or polls with the header "
+                "Pawl-Large-Values; upgrade the workers of ");
     say_type(teller, wait);
     say_crew(teller, crew);
 }

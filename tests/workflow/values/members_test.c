@@ -753,7 +753,7 @@ static void dispatch(const char *type)
     assert_int_equal(driven.decision.rejection, PAWL_OK);
 }
 
-static struct bytes why_reason(bool takes_large_values)
+static struct bytes why_reason(const char *id, bool takes_large_values)
 {
     struct bytes type = BYTES_LITERAL("work"), answer;
     struct worker_seen worker = {.namespace_name = space,
@@ -763,7 +763,7 @@ static struct bytes why_reason(bool takes_large_values)
                                  .takes_large_values = takes_large_values};
     const struct view view = world_view(&driven);
     const struct bytes body =
-        codec_encode_in(&driven.lasting, &schema_target, &(struct msg_target){.run = run_of("w")});
+        codec_encode_in(&driven.lasting, &schema_target, &(struct msg_target){.run = run_of(id)});
     struct pawl_diag diag;
     assert_int_equal(
         wf_query(driven.engine, &view, REQUEST_WHY, body, &driven.lasting, &answer, nullptr, &diag),
@@ -797,8 +797,8 @@ static void test_an_old_worker_gets_the_steps_behind_a_large_one(void **state)
     dispatch("work");
     assert_int_equal(driven.handout_count, 1);
     assert_true(id128_equal(newest().handout.run, run_of("small")));
-    assert_true(mentions(why_reason(false), "workers-too-old"));
-    assert_true(mentions(why_reason(true), "worker slot"));
+    assert_true(mentions(why_reason("w", false), "workers-too-old"));
+    assert_true(mentions(why_reason("w", true), "worker slot"));
     assert_string_equal(driver_ask(REQUEST_STEPS, &schema_list, &(struct msg_list){},
                                    "[.steps[] | .type, .waiting]"),
                         "[\"work\",1]");
@@ -810,6 +810,27 @@ static void test_an_old_worker_gets_the_steps_behind_a_large_one(void **state)
     assert_true(id128_equal(newest().session, world_id(2)));
     driver_complete();
     assert_result(run_of("w"), "{'rows': '@a'}");
+}
+
+static void test_an_old_worker_gets_no_step_with_a_long_workflow_id(void **)
+{
+    char id[NAME_BYTES_MAX + 2] = {};
+    memset(id, 'x', NAME_BYTES_MAX + 1);
+    worker_put(1, 2);
+    dispatch_session_take_large(driven.dispatch, world_id(1), false);
+    driver_start("pass", id, "{\"rows\": []}");
+    driver_start("pass", id + 1, "{\"rows\": []}");
+    dispatch("work");
+    assert_int_equal(driven.handout_count, 1);
+    assert_int_equal(newest().handout.workflow_id.size, NAME_BYTES_MAX);
+    assert_true(mentions(why_reason(id, false), "workers-too-old"));
+    assert_true(mentions(why_reason(id, false), "the workflow ID has more than 128 bytes"));
+
+    worker_put(2, 1);
+    dispatch_session_take_large(driven.dispatch, world_id(2), true);
+    dispatch("work");
+    assert_true(id128_equal(newest().session, world_id(2)));
+    assert_int_equal(newest().handout.workflow_id.size, NAME_BYTES_MAX + 1);
 }
 
 static void test_a_step_that_is_set_aside_can_be_changed_or_ended(void **)
@@ -915,6 +936,7 @@ int main(void)
         CASE(test_only_the_payloads_of_a_turn_can_be_large),
         CASE(test_an_old_worker_gets_the_steps_behind_a_large_one),
         LIMITED(test_an_old_worker_gets_the_steps_behind_a_large_one, whole),
+        CASE(test_an_old_worker_gets_no_step_with_a_long_workflow_id),
         CASE(test_a_step_that_is_set_aside_can_be_changed_or_ended),
         CASE(test_a_step_that_is_set_aside_can_get_another_limit_key),
         CASE(test_an_old_worker_gets_no_turn_after_a_large_value),

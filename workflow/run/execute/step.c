@@ -116,7 +116,8 @@ enum pawl_error wf_step_put(struct decide *decide, struct run *run, struct token
                            &schema_step_row, &over, !step->has_row);
 }
 
-/* The worker of a function also reads its turns, which may have any member of the run. */
+/* The worker of a function also reads its turns, which may have any member of the run. A worker
+ * that takes no large values cannot decode an assignment with a long workflow ID either. */
 static bool brings_large_value(const struct run *run, const struct step_row *step,
                                struct bytes arguments)
 {
@@ -126,7 +127,8 @@ static bool brings_large_value(const struct run *run, const struct step_row *ste
     const bool reads_turns = run->row.member_bytes > 0 && run->row.code.count > 0 &&
                              run->definition != NULL &&
                              bytes_equal(step->type, run->definition->tasks[CODE_TURN]->call_type);
-    return reads_turns || value_has_handle(arguments) || value_is_dense(arguments);
+    return reads_turns || run->row.workflow_id.size > NAME_BYTES_MAX ||
+           value_has_handle(arguments) || value_is_dense(arguments);
 }
 
 enum pawl_error wf_step_give(struct decide *decide, struct run *run, struct bytes arguments,
