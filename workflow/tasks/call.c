@@ -20,7 +20,6 @@
 #include "workflow/run/state/name.h"
 #include "workflow/run/state/value.h"
 #include "workflow/run/state/visit.h"
-#include "workflow/run/throttle/queue.h"
 #include "workflow/run/warnings/fallback.h"
 #include "workflow/run/warnings/large_member.h"
 #include "workflow/tasks/code/code.h"
@@ -270,8 +269,7 @@ static enum pawl_error large_members_check(struct decide *decide, struct run *ru
     if (task->is_human)
         return wf_small_check(decide, run, token, task->spec, arguments);
 
-    TRY(wf_large_arguments_check(decide, run, token, step->type, task->spec, arguments));
-    return wf_queue_key_check(decide, run, token, step, arguments);
+    return wf_large_arguments_check(decide, run, token, step->type, task->spec, arguments);
 }
 
 static enum pawl_error call_run(struct decide *decide, struct run *run, struct token *token,

@@ -196,25 +196,39 @@ static enum pawl_error fault_match(struct decide *decide, struct run *run, struc
     return PAWL_OK;
 }
 
+/* Like fault_match. If the catch needs a large member where no doubt can stop the token, as after a
+ * timeout, the fault is neither taken nor passed on, and the try stops instead. */
+static enum pawl_error fault_judge(struct decide *decide, struct run *run, struct token *token,
+                                   struct retry_choice *choice, bool *is_taken_out,
+                                   const struct doubt **large_out)
+{
+    const struct fault offered = decide->fault;
+    const enum pawl_error error = fault_match(decide, run, token, choice, is_taken_out);
+    *large_out = error == PAWL_E_EXPRESSION ? decide->fault.large : NULL;
+    if (*large_out == NULL)
+        return error;
+
+    decide->fault = offered;
+    *choice = (struct retry_choice){.is_retried = false};
+    return PAWL_OK;
+}
+
 static enum pawl_error try_would_catch(struct decide *decide, struct run *run, struct token *token,
                                        enum catch_verdict *verdict_out)
 {
     struct retry_choice choice = {.is_retried = false};
     bool is_taken;
-    TRY(fault_match(decide, run, token, &choice, &is_taken));
-    is_taken |= wf_run_task(run, wf_token_top(token))->asks_person;
+    const struct doubt *large;
+    TRY(fault_judge(decide, run, token, &choice, &is_taken, &large));
+    is_taken |= large != NULL || wf_run_task(run, wf_token_top(token))->asks_person;
     *verdict_out = choice.is_retried ? CATCH_RETRIES : is_taken ? CATCH_HANDLES : CATCH_PASSES;
     return PAWL_OK;
 }
 
 static enum pawl_error fault_take(struct decide *decide, struct run *run, struct token *token,
-                                  bool *is_taken_out)
+                                  struct retry_choice choice)
 {
     struct task_frame *frame = wf_token_top(token);
-    struct retry_choice choice = {.is_retried = false};
-    TRY(fault_match(decide, run, token, &choice, is_taken_out));
-    if (!*is_taken_out)
-        return PAWL_OK;
     TRY(wf_timer_clear(decide, run, &frame->attempt_us, &frame->attempt_timer));
     if (choice.is_retried)
         return retry_set(decide, run, token, frame, choice.delay_us);
@@ -223,27 +237,33 @@ static enum pawl_error fault_take(struct decide *decide, struct run *run, struct
 
 /* A person says what becomes of it: until then the try waits as if for its next attempt. */
 static enum pawl_error person_ask(struct decide *decide, struct run *run, struct token *token,
-                                  struct task_frame *frame)
+                                  const struct doubt *large)
 {
+    struct task_frame *frame = wf_token_top(token);
     const struct task *task = wf_run_task(run, frame);
     struct bytes summary, detail;
-    TRY(wf_fault_summary(decide, &summary));
-    TRY(wf_fault_describe(decide, task->name, summary, &detail));
     TRY(wf_value_add(decide, run, decide->fault.value, &frame->error));
     frame->phase = PHASE_RETRY;
     frame->retried_step = decide->fault.step;
+    if (large != NULL)
+        return wf_pause_with_doubt(decide, run, token, large, task->name, task->pointer);
+
+    TRY(wf_fault_summary(decide, &summary));
+    TRY(wf_fault_describe(decide, task->name, summary, &detail));
     return wf_run_pause(decide, run, token, "fault", task->pointer, detail);
 }
 
 static enum pawl_error try_catch(struct decide *decide, struct run *run, struct token *token,
                                  bool *is_caught_out)
 {
-    struct task_frame *frame = wf_token_top(token);
-    TRY(fault_take(decide, run, token, is_caught_out));
-    if (*is_caught_out || !wf_run_task(run, frame)->asks_person)
-        return PAWL_OK;
-    *is_caught_out = true;
-    return person_ask(decide, run, token, frame);
+    struct retry_choice choice = {.is_retried = false};
+    const struct doubt *large;
+    TRY(fault_judge(decide, run, token, &choice, is_caught_out, &large));
+    if (*is_caught_out)
+        return fault_take(decide, run, token, choice);
+
+    *is_caught_out = large != NULL || wf_run_task(run, wf_token_top(token))->asks_person;
+    return *is_caught_out ? person_ask(decide, run, token, large) : PAWL_OK;
 }
 
 /* The error, while the catch runs. */

@@ -3,7 +3,10 @@
 #include "workflow/rows/values/patch.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/eval/priority.h"
+#include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/fire.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/state/value.h"
 #include "workflow/run/throttle/turns.h"
 
 /* How a step leaves a queue of a type that has limits. */
@@ -196,6 +199,23 @@ static enum pawl_error picks_touch(struct decide *decide, const struct queues *q
     return first;
 }
 
+/* The key of the token's step needs a large member. */
+static enum pawl_error keyless_stop(struct decide *decide, const struct queues *queues,
+                                    struct run *run, struct token *token)
+{
+    const struct step_row *step = &token->row.awaited;
+    struct bytes arguments = step->arguments;
+    struct doubt doubt;
+    if (step->arguments_value != 0)
+        TRY(wf_value_get(decide, run, step->arguments_value, &arguments));
+    TRY(wf_queue_key_doubt(decide, queues, arguments, &doubt));
+
+    TRY(wf_run_define(decide, run));
+    TRY(wf_limit_key_fire(decide, run, token, doubt));
+    TRY(wf_advance(decide, run));
+    return wf_run_finish(decide, run);
+}
+
 /* It, and the next ones of its queue, come to that of their key. Nothing leaves meanwhile. */
 static enum pawl_error astray_move(struct decide *decide, struct queues *queues,
                                    const struct pick *astray)
@@ -214,6 +234,11 @@ static enum pawl_error astray_move(struct decide *decide, struct queues *queues,
         if (!is_astray)
             continue;
         TRY(wf_step_requeue(decide, &run, token, queues));
+
+        /* A stop can change any queue, so it has a decision of its own. */
+        TRY(step_is_astray(decide, queues, &token->row.awaited, &is_astray));
+        if (is_astray && i == 0)
+            return keyless_stop(decide, queues, &run, token);
         TRY(wf_run_finish(decide, &run));
     }
     return PAWL_OK;

@@ -277,6 +277,16 @@ static enum pawl_error breaker_again(struct replay *replay, const struct journal
     return otherwise(replay, event);
 }
 
+/* A replay knows no limits, so the doubt is that of the incident which has followed. */
+static enum pawl_error limit_key_again(struct replay *replay, const struct lived *lived,
+                                       struct token *token)
+{
+    for (const struct journal_event *next = lived->event + 1; next < lived->record_end; next++)
+        if (next->kind == EV_INCIDENT_RAISED)
+            return wf_limit_key_fire(replay->decide, replay->run, token, doubt_unpack(next->value));
+    return otherwise(replay, lived->event);
+}
+
 /* The token that waits for a moment in that task; NULL: none does. */
 static struct token *waiting_in(const struct run *run, const struct journal_event *event)
 {
@@ -289,8 +299,9 @@ static struct token *waiting_in(const struct run *run, const struct journal_even
     return token;
 }
 
-static enum pawl_error timer_again(struct replay *replay, const struct journal_event *event)
+static enum pawl_error timer_again(struct replay *replay, const struct lived *lived)
 {
+    const struct journal_event *event = lived->event;
     struct decide *decide = replay->decide;
     struct run *run = replay->run;
     if (bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_TIMEOUT)))
@@ -309,6 +320,8 @@ static enum pawl_error timer_again(struct replay *replay, const struct journal_e
         return otherwise(replay, event);
     if (bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_STEP_ATTEMPT)))
         return wf_attempt_expire(decide, run, token);
+    if (bytes_equal(event->detail, BYTES_LITERAL(DETAIL_TIMER_LIMIT_KEY)))
+        return limit_key_again(replay, lived, token);
     if (event->step != 0)
         return wf_drain_fire(decide, run, token);
     TRY(wf_timer_clear(decide, run, &token->row.due_us, &token->row.timer));
@@ -502,7 +515,7 @@ static enum pawl_error live(struct replay *replay, const struct lived *lived,
     case EV_WORKFLOW_DEQUEUED:
         return dequeue_again(replay, lived);
     case EV_TIMER_FIRED:
-        TRY(timer_again(replay, lived->event));
+        TRY(timer_again(replay, lived));
         return wf_advance(replay->decide, replay->run);
     case EV_CHILD_STOPPED:
         return stop_again(replay, lived->event);

@@ -29,6 +29,7 @@ struct fault {
     bool is_final;
     bool is_deliberate; /* the author or an operator wants it to fail the run if it is uncaught */
     bool is_doubt;      /* an operator has given up at a doubt, which no `catch` may see */
+    const struct doubt *large; /* the fault stands for this doubt (warnings/large_member.h) */
     uint64_t retry_after_us;
     uint32_t step;           /* whose failure it is; 0: none */
     uint32_t completed_task; /* it did its work, and only its result has failed; 0: none did */

@@ -20,6 +20,11 @@ enum pawl_error wf_ask(struct decide *decide, const struct expression *expressio
     *is_given_out = error == PAWL_OK && !value_has_handle(*answer_out);
     if (error == PAWL_OK && !*is_given_out && asked.large_path != NULL)
         *asked.large_path = value_large_path(*answer_out, decide->arena);
+
+    /* The search for the path has a limit of its own. */
+    const bool needs_large = error == PAWL_E_LARGE || (error == PAWL_OK && !*is_given_out);
+    if (needs_large && asked.large_path != NULL && asked.large_path->size == 0)
+        *asked.large_path = BYTES_LITERAL(".");
     return error == PAWL_E_EXPRESSION || error == PAWL_E_LARGE ? PAWL_OK : error;
 }
 

@@ -578,6 +578,10 @@ static enum pawl_error token_advance(struct decide *decide, struct run *run, str
         decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
         enum pawl_error error = move_watch(decide, run, token);
         decide->fuel_end = decide->fuel_spent + MOVE_FUEL; /* for what may catch it */
+        if (error == PAWL_E_EXPRESSION && decide->fault.large != NULL) {
+            decide->doubt = decide->fault.large; /* unlike other doubts, it cannot be deferred */
+            error = PAWL_E_DOUBT;
+        }
         if (error == PAWL_E_EXPRESSION)
             error = move_fail(decide, run, token);
         else if (error == PAWL_E_DOUBT)

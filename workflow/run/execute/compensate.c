@@ -555,6 +555,9 @@ enum pawl_error wf_undo_failed(struct decide *decide, struct run *run, struct to
         return wf_token_wait_until(decide, run, token, TIMER_RETRY, decide->context->now_us);
 
     enum pawl_error error = retry_choose(decide, run, token, &undo, &choice);
+    if (error == PAWL_E_EXPRESSION && decide->fault.large != NULL)
+        return wf_pause_with_doubt(decide, run, token, decide->fault.large, undo.type,
+                                   undo.pointer);
     if (error == PAWL_E_EXPRESSION) /* the policy itself cannot be evaluated */
         return undo_exhausted(decide, run, token, &undo);
     TRY(error);

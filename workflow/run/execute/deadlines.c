@@ -20,6 +20,7 @@
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/recovery/freeze.h"
+#include "workflow/run/state/fault.h"
 
 static bool has_incident(const struct run *run, const struct token *token, uint32_t depth)
 {
@@ -41,6 +42,8 @@ static enum pawl_error timer_restart(struct decide *decide, struct run *run,
                                              : wf_limit_task(decide, run, token, frame);
     if (error != PAWL_E_EXPRESSION)
         return error;
+    if (decide->fault.large != NULL && decide->command->kind == CMD_CONTROL)
+        return wf_refuse_fault(decide, "cannot restart the timeout");
 
     *(is_attempt ? &frame->attempt_us : &frame->timeout_us) = decide->context->now_us;
     return wf_timer_set(decide, run, kind, decide->context->now_us,

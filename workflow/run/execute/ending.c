@@ -151,6 +151,12 @@ static enum pawl_error doubt_keep(struct decide *decide, struct run *run, const 
     return PAWL_OK;
 }
 
+enum pawl_error wf_undo_revoke(struct decide *decide, struct run *run, struct token *token)
+{
+    TRY(doubt_keep(decide, run, token));
+    return step_abandon(decide, run, token);
+}
+
 enum pawl_error wf_token_interrupt(struct decide *decide, struct run *run, struct token *token)
 {
     TRY(doubt_keep(decide, run, token));

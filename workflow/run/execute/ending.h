@@ -4,6 +4,9 @@
 
 #include "workflow/run/eval/run.h"
 
+/* Takes back the step of the token's compensation, which can then start again as a new step. */
+MUST_USE enum pawl_error wf_undo_revoke(struct decide *decide, struct run *run,
+                                        struct token *token);
 /* Take back whatever the token waits for. PAWL_E_EXPRESSION: it is done, but how to undo its step
  * cannot be noted, and decide->fault says so. */
 MUST_USE enum pawl_error wf_token_interrupt(struct decide *decide, struct run *run,

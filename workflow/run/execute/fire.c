@@ -10,6 +10,7 @@
 #include "workflow/run/execute/step.h"
 #include "workflow/run/recovery/clean_up.h"
 #include "workflow/run/recovery/freeze.h"
+#include "workflow/run/recovery/halt.h"
 #include "workflow/run/state/fault.h"
 
 enum { BREAKER_RETRY_US = 1000000 }; /* at least: no worker slows such a loop down */
@@ -181,4 +182,30 @@ enum pawl_error wf_breaker_fire(struct decide *decide, struct run *run, struct t
                    step_was_out(&token->row.awaited) ? " again" : "");
     decide->fault.retry_after_us = BREAKER_RETRY_US;
     return wf_fault_interrupt(decide, run, token, ERROR_OF_TASK, token->frame_count - 1);
+}
+
+enum pawl_error wf_limit_key_fire(struct decide *decide, struct run *run, struct token *token,
+                                  struct doubt doubt)
+{
+    const struct step_row *step = &token->row.awaited;
+    const struct journal_event event = {.kind = EV_TIMER_FIRED,
+                                        .task = step->pointer,
+                                        .original_task = step->name.pointer,
+                                        .step = token->row.step,
+                                        .detail = BYTES_LITERAL(DETAIL_TIMER_LIMIT_KEY)};
+    TRY(wf_journal_at(decide, run, token, &event));
+
+    struct doubt *stopping = ARENA_NEW(decide->arena, struct doubt);
+    if (stopping == NULL)
+        return PAWL_E_NO_MEMORY;
+    *stopping = doubt;
+    if (step->is_undo) {
+        const struct bytes type = step->type;
+        TRY(wf_undo_revoke(decide, run, token));
+        return wf_pause_with_doubt(decide, run, token, stopping, type, event.task);
+    }
+
+    TRY(wf_step_revoke(decide, run, token));
+    decide->doubt = stopping;
+    return wf_halt_with_doubt(decide, run, token, DOUBTED_MOVE);
 }

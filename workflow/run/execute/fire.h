@@ -14,6 +14,9 @@ MUST_USE enum pawl_error wf_limit_fire(struct decide *decide, struct run *run, s
 /* The token's step waits behind a breaker that is open, and is not to. */
 MUST_USE enum pawl_error wf_breaker_fire(struct decide *decide, struct run *run,
                                          struct token *token);
+/* The key of a limit needs a large member of the token's step, which is ready. */
+MUST_USE enum pawl_error wf_limit_key_fire(struct decide *decide, struct run *run,
+                                           struct token *token, struct doubt doubt);
 /* A drain has waited long enough for the token's step. */
 MUST_USE enum pawl_error wf_drain_fire(struct decide *decide, struct run *run, struct token *token);
 

@@ -409,13 +409,16 @@ enum pawl_error wf_fault_resume(struct decide *decide, struct run *run, struct t
 enum pawl_error wf_fault_let_go(struct decide *decide, struct run *run, struct token *token)
 {
     const struct task_frame *frame = wf_token_top(token);
-    if (wf_token_state(token).tag == BRANCH_STOPPED) { /* the `try` has kept the error */
+    const bool is_in_try = wf_token_state(token).tag == BRANCH_STOPPED; /* which has the error */
+    TRY(wf_incident_resolve(decide, run, token));
+    if (is_in_try) {
+        struct kept_error error = {
+            .source = ERROR_OF_TASK, .value = frame->error, .step = frame->retried_step};
+        if (token->resolved_doubt != 0)
+            error.doubted = DOUBTED_HANDLER;
         wf_token_wait(token, BRANCH_RETRYING);
-        wf_token_fail(token, &(struct kept_error){.source = ERROR_OF_TASK,
-                                                  .value = frame->error,
-                                                  .step = frame->retried_step});
+        wf_token_fail(token, &error);
     }
     wf_token_give_up(token);
-    TRY(wf_incident_resolve(decide, run, token));
     return wf_fault_resume(decide, run, token);
 }

@@ -176,6 +176,19 @@ enum pawl_error wf_halt_with_doubt(struct decide *decide, struct run *run, struc
     return answer_recall(decide, run, token);
 }
 
+enum pawl_error wf_pause_with_doubt(struct decide *decide, struct run *run, struct token *token,
+                                    const struct doubt *doubt, struct bytes name,
+                                    struct bytes pointer)
+{
+    struct bytes detail;
+    decide->doubt = doubt;
+    TRY(wf_doubt_describe(decide, name, &detail));
+
+    TRY(wf_timeouts_stop(decide, run, token));
+    wf_token_wait(token, BRANCH_STOPPED);
+    return wf_incident_raise_doubt(decide, run, token, pointer, detail);
+}
+
 bool wf_write_must_stop(const struct run *run, const struct token *token,
                         const struct step_row *step)
 {

@@ -22,6 +22,10 @@ MUST_USE enum pawl_error wf_halt_with_incident(struct decide *decide, struct run
  * DOUBTED_NOTHING, an acceptance repeats the failed step. */
 MUST_USE enum pawl_error wf_halt_with_doubt(struct decide *decide, struct run *run,
                                             struct token *token, enum doubted doubted);
+/* Like wf_run_pause, for a doubt that cannot be accepted. `name` is that of the task or step. */
+MUST_USE enum pawl_error wf_pause_with_doubt(struct decide *decide, struct run *run,
+                                             struct token *token, const struct doubt *doubt,
+                                             struct bytes name, struct bytes pointer);
 MUST_USE enum pawl_error wf_halt_timeout_stop(struct decide *decide, struct run *run,
                                               struct token *token);
 /* The token is at a `try` between two attempts. If the next one would repeat an unrepeatable step,

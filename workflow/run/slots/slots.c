@@ -35,19 +35,47 @@ static const struct limit *rules_of(const struct claim *claim)
     return claim->own != NULL ? claim->own : &claim->slots.limit;
 }
 
+/* Returns whether the limit's own rules count a run that has none from its version. */
+static bool binds_all(const struct decide *decide, const struct limit *limit)
+{
+    return decide->context->level < LEVEL_KEPT_PLACES ? !limit->is_removed
+                                                      : limit_is_overridden(limit);
+}
+
+static bool is_bound(const struct decide *decide, const struct claim *claim)
+{
+    return !decide->context->ignores_limits &&
+           (claim->own != NULL || binds_all(decide, &claim->slots.limit));
+}
+
 /* ---- what the input says ---- */
 
 enum input_rule { INPUT_REQUIRED, INPUT_OPTIONAL };
 
+static bool has_begun(const struct run *run)
+{
+    return run->tokens == NULL || run->tokens->frame_count > 0;
+}
+
+/* A value that lies in a large member is not absent, so the run must not escape its limit. Only one
+ * that has begun, and that no operator asks for, can be neither held nor rejected. */
+static bool may_lack(const struct decide *decide, const struct claim *claim, enum input_rule rule)
+{
+    return rule == INPUT_OPTIONAL &&
+           (claim->large_path.size == 0 || !is_bound(decide, claim) ||
+            (has_begun(claim->run) && decide->command->kind != CMD_CONTROL));
+}
+
 /* The value is payload, so the message names only its kind. */
 static enum pawl_error input_reject(struct decide *decide, const struct claim *claim,
-                                    const char *setting, struct bytes expression,
-                                    struct bytes value, const char *wanted)
+                                    enum input_rule rule, const char *setting,
+                                    struct bytes expression, struct bytes value, const char *wanted)
 {
     const struct bytes name = slots_name(claim->slots.type);
     const char *result = "gives another value";
     struct bytes text;
-    if (claim->outcome == NULL && wf_start_is_unattended(decide, claim->run))
+    if (claim->outcome == NULL && !has_begun(claim->run) &&
+        (rule == INPUT_OPTIONAL || wf_start_is_unattended(decide, claim->run)))
         return wf_start_hold(decide, claim->run,
                              (struct doubt){.check = DOUBT_UNFIT_INPUT,
                                             .expression = utf8_cut(expression, 80),
@@ -94,9 +122,9 @@ static enum pawl_error key_find(struct decide *decide, struct claim *claim, enum
     if (value.size > 0 && value_kind_of(value) != VALUE_MAP && value_kind_of(value) != VALUE_ARRAY)
         TRY(limit_key_of(value, decide->arena, &claim->slot->key));
 
-    if (claim->slot->key.size > 0 || rule == INPUT_OPTIONAL)
+    if (claim->slot->key.size > 0 || may_lack(decide, claim, rule))
         return PAWL_OK;
-    return input_reject(decide, claim, "key", expression, value, "a string or a number");
+    return input_reject(decide, claim, rule, "key", expression, value, "a string or a number");
 }
 
 static enum pawl_error allowed_find(struct decide *decide, struct claim *claim,
@@ -109,9 +137,9 @@ static enum pawl_error allowed_find(struct decide *decide, struct claim *claim,
     if (value.size > 0 && value_integer(value, &number) && number >= 1 && number <= 1000000)
         claim->slot->allowed = (uint32_t)number;
 
-    if (claim->slot->allowed > 0 || rule == INPUT_OPTIONAL)
+    if (claim->slot->allowed > 0 || may_lack(decide, claim, rule))
         return PAWL_OK;
-    return input_reject(decide, claim, "each.runningFrom", expression, value,
+    return input_reject(decide, claim, rule, "each.runningFrom", expression, value,
                         "a whole number from 1 to 1000000");
 }
 
@@ -216,24 +244,11 @@ static enum pawl_error own_find(struct decide *decide, struct claim *claim)
     return PAWL_OK;
 }
 
-/* Returns whether the limit's own rules count a run that has none from its version. */
-static bool binds_all(const struct decide *decide, const struct limit *limit)
-{
-    return decide->context->level < LEVEL_KEPT_PLACES ? !limit->is_removed
-                                                      : limit_is_overridden(limit);
-}
-
 static enum pawl_error limit_open(struct decide *decide, struct run *run, struct claim *claim_out)
 {
     *claim_out = (struct claim){.run = run};
     TRY(wf_slots_open(&decide->changes, slots_type(decide->arena, &run->row), &claim_out->slots));
     return own_find(decide, claim_out);
-}
-
-static bool is_bound(const struct decide *decide, const struct claim *claim)
-{
-    return !decide->context->ignores_limits &&
-           (claim->own != NULL || binds_all(decide, &claim->slots.limit));
 }
 
 /* A pause also holds the versions that declare no limit. */
@@ -489,7 +504,8 @@ static enum pawl_error first_remove(struct decide *decide, struct claim *claim, 
         TRY(wf_slots_move(decide, slots, run->id, claim->slot, SLOT_WAITING));
     }
     TRY(wf_slots_close(decide, slots));
-    return wf_header_put(decide, run->id, &run->row, false);
+    return claim->large_path.size > 0 ? wf_run_finish(decide, run) /* its token may have a doubt */
+                                      : wf_header_put(decide, run->id, &run->row, false);
 }
 
 /* Gives the first run of the selected lane its slot, unless it cannot use it. */

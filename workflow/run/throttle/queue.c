@@ -8,7 +8,6 @@
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/ask.h"
 #include "workflow/run/slots/lanes.h"
-#include "workflow/run/warnings/large_member.h"
 #include "workflow/time/time.h"
 
 /* ---- rows ---- */
@@ -230,47 +229,43 @@ bool wf_queued_is_astray(const struct queues *queues, const struct queued *queue
     return queues->limit.key.size > 0 && queued->keyed != keyed_of(queues);
 }
 
+/* `large_path_out` is empty unless the key needs a large member. */
 static enum pawl_error key_find(struct decide *decide, const struct queues *queues,
-                                struct bytes arguments, struct bytes *key_out)
+                                struct bytes arguments, struct bytes *key_out,
+                                struct bytes *large_path_out)
 {
-    const struct asked asked = {.namespace_name = key_namespace(queues->type), .value = arguments};
+    const struct asked asked = {key_namespace(queues->type), arguments, large_path_out};
     struct bytes value;
     bool is_given = false;
+    *large_path_out = bytes_of(NULL, 0);
     if (queues->limit.key.size > 0)
         TRY(wf_ask_text(decide, queues->limit.key, asked, &value, &is_given));
     return limit_key_of(is_given ? value : value_null, decide->arena, key_out);
 }
 
-enum pawl_error wf_queue_key_check(struct decide *decide, struct run *run,
-                                   const struct token *token, const struct step_row *step,
-                                   struct bytes arguments)
+enum pawl_error wf_queue_key_doubt(struct decide *decide, const struct queues *queues,
+                                   struct bytes arguments, struct doubt *doubt_out)
 {
     enum { QUOTED_BYTES = 80 };
-    struct queues queues;
-    bool is_limited, is_given;
-    TRY(wf_queues_of(decide, run, step, &queues, &is_limited));
-    if (!is_limited || queues.limit.key.size == 0 || run->reliving != NULL)
-        return PAWL_OK;
-
-    struct bytes key, path = {NULL, 0};
-    const struct asked asked = {key_namespace(queues.type), arguments, &path};
-    TRY(wf_ask_text(decide, queues.limit.key, asked, &key, &is_given));
-    if (path.size == 0)
-        return PAWL_OK;
-    return wf_large_stop(decide, run, token,
-                         (struct doubt){.check = DOUBT_LARGE_MEMBER,
-                                        .expression = utf8_cut(queues.limit.key, QUOTED_BYTES),
-                                        .subject = path,
-                                        .argument = BYTES_LITERAL("key of the limit")});
+    struct bytes key;
+    *doubt_out = (struct doubt){.check = DOUBT_LARGE_MEMBER,
+                                .id = keyed_of(queues),
+                                .expression = utf8_cut(queues->limit.key, QUOTED_BYTES),
+                                .argument = BYTES_LITERAL("key of the limit")};
+    return key_find(decide, queues, arguments, &key, &doubt_out->subject);
 }
 
 enum pawl_error wf_queue_join(struct decide *decide, struct queues *queues, struct bytes arguments,
                               struct step_row *step)
 {
-    struct queued queued = {.keyed = keyed_of(queues)};
+    struct queued queued = {};
     struct gate_lane lane;
+    struct bytes large_path;
     uint32_t weight;
-    TRY(key_find(decide, queues, arguments, &queued.key));
+    TRY(key_find(decide, queues, arguments, &queued.key, &large_path));
+    if (large_path.size == 0) /* otherwise it stays astray, and so cannot leave */
+        queued.keyed = keyed_of(queues);
+
     TRY(wf_lane_get(decide, queues, queued.key, &lane));
     const struct gate_rule rule = limit_rule_of(&queues->limit, queued.key, &weight);
     if (!lane.is_waiting) {

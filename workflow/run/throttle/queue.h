@@ -12,6 +12,8 @@
  * step behind the one that was served last: so however many new keys come, the others' turn does.
  * 4. Steps without a key have a queue too. It is always looked at, and only the gate of the type
  * holds it.
+ * 5. A step whose key needs a large member waits there as one that is astray. The dispatch that
+ * would let it leave stops its branch instead (commands/ready.c).
  */
 #ifndef PAWL_WORKFLOW_RUN_QUEUE_H
 #define PAWL_WORKFLOW_RUN_QUEUE_H
@@ -63,11 +65,9 @@ bool wf_queues_are_clear(const struct decide *decide, const struct queues *queue
 /* The step begins to wait, in the queue of its key. arguments: its own. */
 MUST_USE enum pawl_error wf_queue_join(struct decide *decide, struct queues *queues,
                                        struct bytes arguments, struct step_row *step);
-/* Stops the token if the key of its next step needs a large member. That step would otherwise join
- * the queue of those without a key, and escape its own limit. */
-MUST_USE enum pawl_error wf_queue_key_check(struct decide *decide, struct run *run,
-                                            const struct token *token, const struct step_row *step,
-                                            struct bytes arguments);
+/* Describes the doubt about a step that is still astray after it has joined its queue. */
+MUST_USE enum pawl_error wf_queue_key_doubt(struct decide *decide, const struct queues *queues,
+                                            struct bytes arguments, struct doubt *doubt_out);
 /* What keeps a step that is ready from leaving. */
 enum queue_hold {
     QUEUE_FREE,   /* nothing but workers, nor has anything else since it came */

@@ -9,6 +9,7 @@
 #include "workflow/expression/expression.h"
 #include "workflow/expression/large_path.h"
 #include "workflow/run/decision/decision.h"
+#include "workflow/run/decision/sum.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/warnings/watch.h"
 
@@ -25,8 +26,16 @@ enum pawl_error wf_large_stop(struct decide *decide, struct run *run, const stru
     doubt_describe(&doubt, decide->scratch);
     TRY(wf_scratch_take(decide, begin, &detail));
 
-    decide->fault = (struct fault){
-        .problem = problem_of(PROBLEM_EXPRESSION), .is_final = true, .is_doubt = true};
+    struct doubt *large = ARENA_NEW(decide->arena, struct doubt);
+    if (large == nullptr)
+        return PAWL_E_NO_MEMORY;
+    *large = doubt;
+    large->id = wf_sum(wf_sum(doubt.check, doubt.subject), doubt.expression) | 1; /* never 0 */
+
+    decide->fault = (struct fault){.problem = problem_of(PROBLEM_EXPRESSION),
+                                   .is_final = true,
+                                   .is_doubt = true,
+                                   .large = large};
     decide->fault.problem.detail = detail;
     return PAWL_E_EXPRESSION;
 }

@@ -8,7 +8,8 @@
 #include "workflow/run/eval/run.h"
 
 /* Returns PAWL_E_DOUBT if the watched token is this one, and can stop. Otherwise it returns
- * PAWL_E_EXPRESSION, with a fault that has the same text and that no `catch` sees. */
+ * PAWL_E_EXPRESSION, with a fault that has the same text, and the doubt in `large`. The caller then
+ * rejects its command, or opens the incident at a place where the token can stop. */
 MUST_USE enum pawl_error wf_large_stop(struct decide *decide, struct run *run,
                                        const struct token *token, struct doubt doubt);
 
