@@ -40,6 +40,7 @@ enum {
     LEVEL_ASKED_GAPS = 17,      /* a migration asks before it skips an approval or a value */
     LEVEL_OWN_SETTLEMENTS = 17, /* a function can settle a failure that it has caught */
     LEVEL_LARGE_VALUES = 17,    /* a value can have members that are stored in chunks */
+    LEVEL_WHOLE_EVENTS = 17,    /* limits count, and a fork keeps, each field of a history event */
 };
 #define OLDEST_RELEASE "0.8.0" /* that supports OLDEST_LEVEL */
 

@@ -66,6 +66,8 @@ pawl_test(workflow_handout_test SOURCES run/handout_test.c ROOMS workflow LIBRAR
 pawl_test(workflow_credential_test SOURCES run/credential_test.c ROOMS workflow LIBRARIES
   support_workflow)
 pawl_test(workflow_fork_test SOURCES run/fork_test.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_event_fields_test SOURCES run/event_fields_test.c support/driver.c
+  ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_replay_test SOURCES run/replay_test.c support/driver.c ROOMS workflow
   LIBRARIES support_workflow)
 pawl_test(workflow_compensation_limit_test SOURCES run/compensation_limit_test.c ROOMS workflow

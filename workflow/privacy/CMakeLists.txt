@@ -1,2 +1,2 @@
 pawl_room(privacy
-  ROOMS query filter definition proto)
+  ROOMS query filter definition rows proto)

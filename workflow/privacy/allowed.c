@@ -280,11 +280,31 @@ static const struct allowed *event_further(struct bytes event)
     return has_plain_detail ? &with_detail : NULL;
 }
 
+#define SHOWN_IF_SHOWN(name) "," name
+#define SHOWN_IF_MASKED(name)
+#define SHOWN_IF_BY_KIND(name)
+#define SHOWN_IF_INTERNAL(name)
+#define MASKED_IF_SHOWN(name)
+#define MASKED_IF_MASKED(name) name ","
+#define MASKED_IF_BY_KIND(name)
+#define MASKED_IF_INTERNAL(name)
+
+/* The first names are those that an answer adds to the stored fields. */
+static const char event_shown[] =
+    "id,event,time,namespace,workflowId,run,definition,version,startedAt,startAt,parent,"
+    "traceparent,valueOmitted"
+#define EVENT_FIELD(member, number, type, privacy, position, name, replay) SHOWN_IF_##privacy(name)
+#include "workflow/rows/event_fields.def"
+    ;
+
+static const char event_masked[] =
+#define EVENT_FIELD(member, number, type, privacy, position, name, replay) MASKED_IF_##privacy(name)
+#include "workflow/rows/event_fields.def"
+    ;
+
 static const struct allowed event = {
-    .shown = "id,event,time,namespace,workflowId,run,definition,version,startedAt,startAt,"
-             "parent,task,type,by,traceparent,step,attempt,term,index,ordinal,effect,"
-             "retryable,inferred,session,items,due,valueOmitted,originalTask",
-    .masked = "warning",
+    .shown = event_shown,
+    .masked = event_masked,
     .further = event_further,
 };
 

@@ -46,8 +46,7 @@ static enum pawl_error chain_add(struct query *query, const struct query_run *ru
     if (!ARENA_RESERVE(query->arena, &chain->events, &chain->capacity, chain->count + 1))
         return PAWL_E_NO_MEMORY;
     chain->events[chain->count++] = told;
-    chain->bytes += 256 + told.event.value.size + told.event.detail.size + told.event.task.size +
-                    told.event.warning.size + told.event.original_task.size;
+    chain->bytes += 256 + journal_event_bytes(&told.event);
     return PAWL_OK;
 }
 

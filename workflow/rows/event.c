@@ -95,6 +95,23 @@ static enum pawl_error events_unfold(struct arena *arena, struct list *list)
     return PAWL_OK;
 }
 
+/* `bytes` may be NULL. */
+static enum pawl_error bytes_own(struct bytes *bytes, struct arena *arena)
+{
+    if (bytes == NULL || bytes->size == 0)
+        return PAWL_OK;
+    *bytes = arena_copy(arena, *bytes);
+    return bytes->size > 0 ? PAWL_OK : PAWL_E_NO_MEMORY;
+}
+
+enum pawl_error journal_event_own(struct journal_event *event, struct arena *arena)
+{
+#define EVENT_FIELD(member, ...)                                                                   \
+    TRY(bytes_own(_Generic(event->member, struct bytes: &event->member, default: NULL), arena));
+#include "workflow/rows/event_fields.def"
+    return PAWL_OK;
+}
+
 enum pawl_error journal_record_read(struct bytes value, struct arena *arena,
                                     struct journal_record *record_out)
 {

@@ -787,29 +787,21 @@ static const struct field retention_row_fields[] = {
 const struct schema schema_retention_row =
     SCHEMA("retention-row", struct retention_row, retention_row_fields);
 
+#define STORED_BOOL(member, key)        FIELD(struct journal_event, member, key, FIELD_BOOL)
+#define STORED_U8(member, key)          FIELD(struct journal_event, member, key, FIELD_U8)
+#define STORED_U32(member, key)         FIELD(struct journal_event, member, key, FIELD_U32)
+#define STORED_TIME(member, key)        FIELD(struct journal_event, member, key, FIELD_U64)
+#define STORED_ID(member, key)          FIELD(struct journal_event, member, key, FIELD_ID)
+#define STORED_FENCE(member, key)       FENCE(struct journal_event, member, key)
+#define STORED_TEXT(member, key)        FIELD(struct journal_event, member, key, FIELD_STRING)
+#define STORED_DETAIL(member, key)      FIELD(struct journal_event, member, key, FIELD_STRING)
+#define STORED_PACKED(member, key)      FIELD(struct journal_event, member, key, FIELD_BINARY)
+#define STORED_EFFECT(member, key)      FIELD(struct journal_event, member, key, FIELD_U8)
+#define STORED_EFFECT_FLAG(member, key) FIELD(struct journal_event, member, key, FIELD_BOOL)
+
 static const struct field journal_event_fields[] = {
-    FIELD(struct journal_event, kind, 1, FIELD_U8),
-    FIELD(struct journal_event, is_same, 2, FIELD_BOOL),
-    FIELD(struct journal_event, task, 3, FIELD_STRING),
-    FIELD(struct journal_event, type, 4, FIELD_STRING),
-    FIELD(struct journal_event, step, 5, FIELD_U32),
-    FIELD(struct journal_event, attempt, 6, FIELD_U32),
-    FENCE(struct journal_event, fence, 7),
-    FIELD(struct journal_event, session, 11, FIELD_ID),
-    FIELD(struct journal_event, value_number, 12, FIELD_U32),
-    FIELD(struct journal_event, value, 13, FIELD_BINARY),
-    FIELD(struct journal_event, detail, 14, FIELD_STRING),
-    FIELD(struct journal_event, due_us, 15, FIELD_U64),
-    FIELD(struct journal_event, by, 16, FIELD_STRING),
-    FIELD(struct journal_event, items, 26, FIELD_BINARY),
-    FIELD(struct journal_event, effect, 27, FIELD_U8),
-    FIELD(struct journal_event, is_retryable, 28, FIELD_BOOL),
-    FIELD(struct journal_event, is_inferred, 29, FIELD_BOOL),
-    FIELD(struct journal_event, warning, 30, FIELD_STRING),
-    FIELD(struct journal_event, original_task, 31, FIELD_STRING),
-    FIELD(struct journal_event, frees_slot, 32, FIELD_BOOL),
-    FIELD(struct journal_event, has_committed, 47, FIELD_BOOL),
-    FIELD(struct journal_event, doubt, 51, FIELD_BINARY),
+#define EVENT_FIELD(member, number, type, ...) STORED_##type(member, number),
+#include "workflow/rows/event_fields.def"
 };
 SCHEMA_LOOPS(journal_event)
 static const struct schema schema_journal_event =

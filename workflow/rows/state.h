@@ -871,29 +871,36 @@ struct audit_row {
     uint32_t count; /* of the operations that share this record; 0: it is never shared */
 };
 
+/* The types of event_fields.def. */
+#define EVENT_TYPE_BOOL        bool
+#define EVENT_TYPE_U8          uint8_t
+#define EVENT_TYPE_U32         uint32_t
+#define EVENT_TYPE_TIME        uint64_t /* microseconds */
+#define EVENT_TYPE_ID          struct id128
+#define EVENT_TYPE_FENCE       struct msg_fence
+#define EVENT_TYPE_TEXT        struct bytes
+#define EVENT_TYPE_DETAIL      struct bytes /* text; EV_WORKFLOW_STARTED has a traceparent there */
+#define EVENT_TYPE_PACKED      struct bytes /* a value */
+#define EVENT_TYPE_EFFECT      uint8_t      /* enum step_effect */
+#define EVENT_TYPE_EFFECT_FLAG bool         /* an answer has it whenever it has `effect` */
+
 struct journal_event {
-    uint8_t kind;
-    bool is_same;       /* task, type, step and attempt are those of the event before it */
-    uint8_t effect;     /* EV_STEP_FAILED: enum step_effect, of this attempt; then also: */
-    bool is_retryable;  /* another attempt can help */
-    bool is_inferred;   /* the worker has not stated the effect */
-    bool frees_slot;    /* EV_STEP_DETACHED: as in struct code_operation; a replay does the same */
-    bool has_committed; /* the child that reports has; for a replay, from cluster version 17 on */
-    struct bytes task;  /* pointer */
-    struct bytes type;  /* step type; what a person asked for */
-    struct bytes by;    /* that person, by his own word */
-    uint32_t step, attempt;
-    struct msg_fence fence;
-    struct id128 session;
-    uint32_t value_number; /* output, fault or input: a value that lives as long as the run */
-    struct bytes value;    /* any other */
-    struct bytes detail;   /* of EV_WORKFLOW_STARTED: the caller's traceparent */
-    struct bytes warning;  /* of a step's report, or of the engine; one on each line */
-    struct bytes doubt;    /* of a step's report; for a replay, from cluster version 17 on */
-    struct bytes items;    /* an array: the index in each enclosing `for`; empty outside loops */
-    uint64_t due_us;
-    struct bytes original_task; /* see run/decision/original_task.h; empty: `task` */
+#define EVENT_FIELD(member, number, type, ...) EVENT_TYPE_##type member;
+#include "workflow/rows/event_fields.def"
 };
+
+/* Returns the total size of the members whose size varies. */
+static inline size_t journal_event_bytes(const struct journal_event *event)
+{
+    size_t total = 0;
+#define EVENT_FIELD(member, ...)                                                                   \
+    total += _Generic(event->member, struct bytes: event->member, default: (struct bytes){}).size;
+#include "workflow/rows/event_fields.def"
+    return total;
+}
+
+/* Makes the event independent of the memory from which it was read. */
+MUST_USE enum pawl_error journal_event_own(struct journal_event *event, struct arena *arena);
 
 /* Returns the path that all events of a step share, also across migrations. */
 static inline struct bytes event_identity(const struct journal_event *event)

@@ -47,78 +47,114 @@ enum pawl_error query_event_shown(struct query *query, const struct query_run *r
     return PAWL_OK;
 }
 
-/* Pairs that every event may have or not; counted by packing them only when they say something. */
-static uint32_t optional_pack(struct buffer *out, const struct journal_event *event)
+/* ---- fields ---- */
+
+struct writer {
+    struct buffer *out;
+    const struct journal_event *event;
+    uint32_t pair_count;
+};
+
+/* Starts a pair, and returns the buffer for its value. */
+static struct buffer *pair_begin(struct writer *writer, const char *name)
 {
-    uint32_t pairs = 0;
-    const char *detail = event->kind == EV_WORKFLOW_STARTED ? "traceparent" : "detail";
-    const struct {
-        const char *key;
-        struct bytes text;
-    } texts[] = {
-        {"task", event->task}, {"type", event->type}, {"by", event->by}, {detail, event->detail}};
-    for (size_t i = 0; i < 4; i++) {
-        if (texts[i].text.size == 0)
-            continue;
-        pack_pair_string(out, texts[i].key, texts[i].text);
-        pairs++;
-    }
-    const struct {
-        const char *key;
-        uint64_t number;
-    } numbers[] = {{"step", event->step},
-                   {"attempt", event->attempt},
-                   {"term", event->fence.term},
-                   {"index", event->fence.index},
-                   {"ordinal", event->fence.index != 0 ? event->fence.ordinal + (uint64_t)1 : 0}};
-    for (size_t i = 0; i < 5; i++) {
-        if (numbers[i].number == 0)
-            continue;
-        pack_pair_unsigned(out, numbers[i].key, numbers[i].number - (i == 4));
-        pairs++;
-    }
-    return pairs;
+    writer->pair_count++;
+    pack_text(writer->out, name);
+    return writer->out;
 }
 
-static uint32_t more_optional_pack(struct buffer *out, const struct journal_event *event)
+static void number_write(struct writer *writer, const char *name, uint64_t number)
 {
-    uint32_t pairs = 0;
-    if (step_effect_name(event->effect) != NULL) {
-        pack_pair_string(out, "effect", bytes_string(step_effect_name(event->effect)));
-        pack_text(out, "retryable");
-        pack_bool(out, event->is_retryable);
-        pack_text(out, "inferred");
-        pack_bool(out, event->is_inferred);
-        pairs += 3;
+    if (number != 0)
+        pack_unsigned(pair_begin(writer, name), number);
+}
+
+static void time_write(struct writer *writer, const char *name, uint64_t time_us)
+{
+    if (time_us != 0)
+        time_pack(time_us, pair_begin(writer, name));
+}
+
+static void id_write(struct writer *writer, const char *name, struct id128 id)
+{
+    if (id128_is_none(id))
+        return;
+    pack_pair_id(writer->out, name, id);
+    writer->pair_count++;
+}
+
+static void fence_write(struct writer *writer, struct msg_fence fence)
+{
+    number_write(writer, "term", fence.term);
+    number_write(writer, "index", fence.index);
+    if (fence.index != 0)
+        pack_unsigned(pair_begin(writer, "ordinal"), fence.ordinal);
+}
+
+static void text_write(struct writer *writer, const char *name, struct bytes text)
+{
+    if (text.size > 0)
+        pack_string(pair_begin(writer, name), text);
+}
+
+static void detail_write(struct writer *writer, const char *name, struct bytes text)
+{
+    text_write(writer, writer->event->kind == EV_WORKFLOW_STARTED ? "traceparent" : name, text);
+}
+
+static void packed_write(struct writer *writer, const char *name, struct bytes value)
+{
+    if (value.size > 0)
+        pack_value(pair_begin(writer, name), value);
+}
+
+static void effect_write(struct writer *writer, const char *name, uint8_t effect)
+{
+    if (step_effect_name(effect) != NULL)
+        pack_text(pair_begin(writer, name), step_effect_name(effect));
+}
+
+static void effect_flag_write(struct writer *writer, const char *name, bool flag)
+{
+    if (step_effect_name(writer->event->effect) != NULL)
+        pack_bool(pair_begin(writer, name), flag);
+}
+
+#define WRITE_U32                         number_write
+#define WRITE_TIME                        time_write
+#define WRITE_ID                          id_write
+#define WRITE_FENCE(writer, names, fence) fence_write(writer, fence)
+#define WRITE_TEXT                        text_write
+#define WRITE_DETAIL                      detail_write
+#define WRITE_PACKED                      packed_write
+#define WRITE_EFFECT                      effect_write
+#define WRITE_EFFECT_FLAG                 effect_flag_write
+
+#define IF_SHOWN(...)   __VA_ARGS__
+#define IF_MASKED(...)  __VA_ARGS__
+#define IF_BY_KIND(...) __VA_ARGS__
+#define IF_INTERNAL(...)
+
+enum {
+    POSITION_COUNT = 0
+#define EVENT_FIELD(member, number, type, privacy, ...) IF_##privacy(+1)
+#include "workflow/rows/event_fields.def"
+};
+
+/* Returns the number of pairs. A position that is used twice or leaves a gap does not compile. */
+static uint32_t fields_pack(struct buffer *out, const struct journal_event *event)
+{
+    struct writer writer = {.out = out, .event = event};
+#pragma GCC unroll 32
+    for (unsigned next = 1; next <= POSITION_COUNT; next++) {
+        switch (next) {
+#define EVENT_FIELD(member, number, type, privacy, position, name, replay)                         \
+    IF_##privacy(case position : static_assert(position >= 1 && position <= POSITION_COUNT);       \
+                 WRITE_##type(&writer, name, event->member); break;)
+#include "workflow/rows/event_fields.def"
+        }
     }
-    if (event->original_task.size > 0) {
-        pack_pair_string(out, "originalTask", event->original_task);
-        pairs++;
-    }
-    if (event->warning.size > 0) {
-        pack_pair_string(out, "warning", event->warning);
-        pairs++;
-    }
-    if (!id128_is_none(event->session)) {
-        pack_pair_id(out, "session", event->session);
-        pairs++;
-    }
-    if (event->items.size > 0) {
-        pack_text(out, "items");
-        pack_value(out, event->items);
-        pairs++;
-    }
-    if (event->due_us != 0) {
-        pack_text(out, "due");
-        time_pack(event->due_us, out);
-        pairs++;
-    }
-    if (event->value.size > 0) {
-        pack_text(out, "value");
-        pack_value(out, event->value);
-        pairs++;
-    }
-    return pairs;
+    return writer.pair_count;
 }
 
 void query_event_begin(struct buffer *out, const struct journal_event *event, uint64_t time_us)
@@ -133,7 +169,7 @@ enum pawl_error query_event_pairs(struct query *query, const struct journal_even
                                   struct bytes *pairs_out, uint32_t *count_out)
 {
     const size_t begin = query->scratch->size;
-    *count_out = optional_pack(query->scratch, event) + more_optional_pack(query->scratch, event);
+    *count_out = fields_pack(query->scratch, event);
     *pairs_out = bytes_of(NULL, 0);
     return *count_out > 0 ? query_answer_take(query, begin, pairs_out) : PAWL_OK;
 }

@@ -5,6 +5,7 @@
 
 #include "proto/base/array.h"
 #include "proto/base/suggestion.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/node.h"
@@ -82,18 +83,10 @@ static enum pawl_error later_keep(struct search *search, const struct journal_ev
     if (!ARENA_RESERVE(arena, &search->later, &search->later_capacity, search->later_count + 1))
         return PAWL_E_NO_MEMORY;
     struct journal_event *kept = &search->later[search->later_count++];
-    *kept = (struct journal_event){
-        .kind = event->kind,
-        .task = arena_copy(arena, event->task),
-        .by = arena_copy(arena, event->by),
-        .detail = arena_copy(arena, event->detail),
-        .session = event->session,
-        .value_number = event->value_number,
-        .value = arena_copy(arena, event->kind == EV_EVENT_TAKEN ? value_null : event->value)};
-    const bool is_copied = kept->task.size == event->task.size && kept->by.size == event->by.size &&
-                           kept->detail.size == event->detail.size &&
-                           (kept->value.size > 0 || event->value.size == 0);
-    return is_copied ? PAWL_OK : PAWL_E_NO_MEMORY;
+    *kept = *event;
+    if (event->kind == EV_EVENT_TAKEN)
+        kept->value = value_null;
+    return journal_event_own(kept, arena);
 }
 
 static enum pawl_error fork_look(struct search *search, struct bytes fork)
@@ -214,6 +207,13 @@ static bool is_lookup(const struct journal_event *event)
             bytes_equal(event->detail, BYTES_LITERAL(DETAIL_SETTLE)));
 }
 
+static size_t counted_bytes(const struct search *search, const struct journal_event *event)
+{
+    if (search->query->level >= LEVEL_WHOLE_EVENTS)
+        return journal_event_bytes(event);
+    return event->value.size + event->task.size + event->warning.size + event->original_task.size;
+}
+
 /* Values of what only followed are not needed. That of an incident identifies its doubt. */
 static enum pawl_error values_fill(struct search *search, struct journal_record *record)
 {
@@ -226,8 +226,7 @@ static enum pawl_error values_fill(struct search *search, struct journal_record 
             events[i].value = bytes_of(NULL, 0);
         TRY(query_event_turn(search->query, search->run, &events[i]));
         events[i].value_number = 0;
-        search->bytes += 64 + events[i].value.size + events[i].task.size + events[i].warning.size +
-                         events[i].original_task.size;
+        search->bytes += 64 + counted_bytes(search, &events[i]);
     }
     return PAWL_OK;
 }

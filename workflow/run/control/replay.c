@@ -11,6 +11,7 @@
  */
 #include "workflow/run/control/replay.h"
 
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/details.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/run/attempts/lease.h"
@@ -152,37 +153,45 @@ static bool was_captured(const struct lived *lived)
            bytes_equal(event->task, lived->event->task);
 }
 
+#define REPLAY_DERIVED    (void)
+#define REPLAY_READ       (void)
+#define REPLAY_REPORT(at) command->at =
+
+/* Makes the report that the event has recorded the current command, without a result or error. */
+static void report_restore(struct replay *replay, const struct journal_event *event,
+                           enum report_outcome outcome)
+{
+    struct command *command = &replay->command;
+    *command = (struct command){.kind = CMD_STEP_REPORT,
+                                .report = {.run = replay->run->id, .outcome = outcome}};
+#define EVENT_FIELD(member, number, type, privacy, position, name, replay)                         \
+    REPLAY_##replay event->member;
+#include "workflow/rows/event_fields.def"
+}
+
 static enum pawl_error report_again(struct replay *replay, const struct lived *lived,
                                     struct token *token, struct step_row *step)
 {
     const struct journal_event *event = lived->event;
     const bool is_failure = event->kind == EV_STEP_FAILED;
-    struct msg_report report = {.run = replay->run->id,
-                                .step = event->step,
-                                .fence = event->fence,
-                                .warning = event->warning,
-                                .doubt = event->doubt,
-                                .outcome = is_failure ? REPORT_FAILED : REPORT_COMPLETED};
+    struct msg_report *report = &replay->command.report;
+    report_restore(replay, event, is_failure ? REPORT_FAILED : REPORT_COMPLETED);
     if (is_failure) {
         struct problem problem;
         problem_unpack(event->value, &problem);
-        report.fault = (struct msg_fault){.type = problem.type,
-                                          .status = (uint32_t)problem.status,
-                                          .title = problem.title,
-                                          .detail = problem.detail,
-                                          .message = problem.message,
-                                          .data = problem.data,
-                                          .effect = (uint8_t)step_effect_parse(problem.effect),
-                                          .is_final = was_final(lived)};
+        report->fault = (struct msg_fault){.type = problem.type,
+                                           .status = (uint32_t)problem.status,
+                                           .title = problem.title,
+                                           .detail = problem.detail,
+                                           .message = problem.message,
+                                           .data = problem.data,
+                                           .effect = (uint8_t)step_effect_parse(problem.effect),
+                                           .is_final = was_final(lived)};
     } else {
-        report.output = event->value;
+        report->output = event->value;
     }
-    replay->command = (struct command){.kind = CMD_STEP_REPORT,
-                                       .session = event->session,
-                                       .leaves_undos = step->is_child && was_captured(lived),
-                                       .has_committed = event->has_committed,
-                                       .is_irrevocable = step->is_child && event->detail.size > 0,
-                                       .report = report};
+    replay->command.leaves_undos = step->is_child && was_captured(lived);
+    replay->command.is_irrevocable = step->is_child && event->detail.size > 0;
     step->is_finished_by_key = event->fence.index == 0 && !step->is_child;
     replay->decide->finished_by = event->by;
     for (const struct journal_event *next = event + 1; next < lived->record_end; next++)
@@ -226,6 +235,8 @@ static enum pawl_error step_again(struct replay *replay, const struct lived *liv
     case EV_STEP_HANDED_OUT:
         return handout_again(replay, event, token);
     case EV_STEP_DETACHED:
+        if (decide->context->level >= LEVEL_WHOLE_EVENTS)
+            report_restore(replay, event, REPORT_DETACHED);
         return wf_step_detach(decide, replay->run, token, &step);
     case EV_LEASE_LOST:
         return wf_step_lost(decide, replay->run, token, &step);

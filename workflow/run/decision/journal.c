@@ -10,6 +10,7 @@
 #include "workflow/run/decision/journal.h"
 
 #include "proto/base/array.h"
+#include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/loop.h"
 #include "workflow/run/decision/members.h"
@@ -138,11 +139,13 @@ enum pawl_error wf_journal(struct decide *decide, struct run *run,
         TRY(wf_members_hold(decide, run, event->value));
     if (!ARENA_RESERVE(decide->arena, &run->events, &run->event_capacity, run->event_count + 1))
         return PAWL_E_NO_MEMORY;
-    run->events[run->event_count++] = *event;
-    run->event_bytes += EVENT_BYTES + event->task.size + event->type.size + event->value.size +
-                        event->detail.size + event->warning.size + event->doubt.size;
-    if (event->original_task.size > 0)
-        original_set(run, event->original_task);
+    struct journal_event *added = &run->events[run->event_count++];
+    *added = *event;
+    if (added->original_task.size > 0 && bytes_equal(added->original_task, added->task))
+        added->original_task = bytes_of(NULL, 0);
+    run->event_bytes += EVENT_BYTES + journal_event_bytes(added);
+    if (decide->context->level < LEVEL_WHOLE_EVENTS)
+        run->event_bytes -= added->by.size + added->items.size;
     return PAWL_OK;
 }
 
@@ -187,9 +190,13 @@ enum pawl_error wf_journal_at(struct decide *decide, struct run *run, const stru
     TRY(original_add(decide, run, event, is_at_undo || skips_undo ? &undo : NULL));
 
     struct bytes *items = &run->events[run->event_count - 1].items;
-    if (!is_at_undo)
-        return wf_loop_indices(decide, run, token, items);
-    *items = undo.items;
+    const size_t counted_bytes = items->size;
+    if (is_at_undo)
+        *items = undo.items;
+    else
+        TRY(wf_loop_indices(decide, run, token, items));
+    if (decide->context->level >= LEVEL_WHOLE_EVENTS)
+        run->event_bytes = run->event_bytes - counted_bytes + items->size;
     return PAWL_OK;
 }
 
