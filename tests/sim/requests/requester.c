@@ -102,8 +102,9 @@ static void answer(void *self, const struct client_output *answer)
         plan_move(host, RETRY_US, number, withdrawal_follow(host, round, error));
     } else if (error == PAWL_OK && move == MOVE_SUBMIT) {
         round->run = host->sim->ledger.operations[answer->token - 1].run;
+        const bool withdraws = random_chance(&host->random, 800000);
         plan_move(host, random_chance(&host->random, 500000) ? 200000 : 2000000, number,
-                  random_chance(&host->random, 800000) ? MOVE_WITHDRAW : MOVE_READ);
+                  withdraws ? MOVE_WITHDRAW : MOVE_READ);
     } else if (error == PAWL_OK) {
         const struct bytes status = value_map_string(answer->answer, BYTES_LITERAL("status"));
         if (bytes_equal(status, BYTES_LITERAL("completed")))

@@ -133,8 +133,9 @@ void workload_add_run_limits(struct workload *workload, const struct random *roo
         burst_add(workload, &random, plan, i);
     queue_add(workload, &random, plan);
 
-    for (uint64_t left = random_between(&random, 2, 10); left > 0; left--)
-        limit_add(workload, &random, plan,
-                  others[random_below(&random, sizeof others / sizeof others[0])],
-                  rules[random_below(&random, sizeof rules / sizeof rules[0])]);
+    for (uint64_t left = random_between(&random, 2, 10); left > 0; left--) {
+        const uint64_t rule = random_below(&random, sizeof rules / sizeof rules[0]);
+        const uint64_t other = random_below(&random, sizeof others / sizeof others[0]);
+        limit_add(workload, &random, plan, others[other], rules[rule]);
+    }
 }

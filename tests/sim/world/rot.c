@@ -28,10 +28,9 @@ static enum rot damage(struct sim_node *node)
         mover_end_leader(node->sim->mover);
     if (random_chance(&node->random, 300000))
         return ROT_UNREADABLE;
-    return rows_map_damage(node->rows, random_u64(&node->random),
-                           random_chance(&node->random, 500000))
-               ? ROT_DAMAGE
-               : ROT_NONE;
+
+    const bool is_lost = random_chance(&node->random, 500000);
+    return rows_map_damage(node->rows, random_u64(&node->random), is_lost) ? ROT_DAMAGE : ROT_NONE;
 }
 
 /* One that nobody ever reads: else there would be wrong answers before it is found. */
