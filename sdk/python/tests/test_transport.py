@@ -1,7 +1,10 @@
 """What a reverse proxy in front of the gateway can do, against both clients and the worker."""
 import asyncio
+import functools
 import gzip
 import http.server
+import select
+import socket
 import ssl
 import subprocess
 import threading
@@ -11,35 +14,63 @@ import pytest
 
 from pawl import AsyncClient, Client, PawlError, Worker
 from pawl._gateways import Attempt, Gateways, Request, Settings
+from pawl._http import Response
 from pawl._proxies import proxy_for
-from pawl._worker_transport import WorkerTransport
+from pawl._transport import Transport
 
-OK = b"HTTP/1.1 200 OK\r\nPawl-Api: 1\r\nConnection: close\r\n"
+KEPT = b"HTTP/1.1 200 OK\r\nPawl-Api: 1\r\n"
+OK = KEPT + b"Connection: close\r\n"
 LATER = b"Retry-After: 3600\r\n\r\n"  # ends the call after one attempt
 
 
 class Canned(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         self.server.paths.append(self.path)
+        self.server.seen.append((self.client_address, self.headers))
+        self.close_connection = self.server.closes
         self.wfile.write(self.server.response)
+
+    def do_CONNECT(self):
+        """As a forward proxy, it leads every name to the server `behind`."""
+        self.server.paths.append(self.path)
+        with socket.create_connection(self.server.behind) as upstream:
+            self.wfile.write(b"HTTP/1.1 200 OK\r\n\r\n")
+            peers = {upstream: self.connection, self.connection: upstream}
+            while data := (ready := select.select(peers, [], [])[0][0]).recv(1 << 16):
+                peers[ready].sendall(data)
 
     def log_message(self, *_):
         pass
 
 
-@pytest.fixture
-def server():
+def serve():
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Canned) as server:
         server.paths, server.response = [], OK + b"Content-Length: 2\r\n\r\n{}"
+        server.seen, server.closes = [], True
         server.url = f"http://127.0.0.1:{server.server_port}"
         server.start = threading.Thread(target=server.serve_forever, args=(0.01,)).start
         yield server
         server.shutdown()
 
 
+server, proxy = pytest.fixture(serve), pytest.fixture(serve)
+
+
+def secure(server, folder):
+    """Give the server a certificate of a private authority. Returns a context that trusts it."""
+    pem = folder / "server.pem"
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=test",
+                    "-addext", "subjectAltName=IP:127.0.0.1,DNS:gateway.test", "-keyout", pem,
+                    "-out", pem], check=True, capture_output=True)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(pem)
+    server.socket = context.wrap_socket(server.socket, server_side=True)
+    return ssl.create_default_context(cafile=pem)
+
+
 def worker_sender(url, tls=None, timeout=60):
     gateways = Gateways(Settings(url, "t", None, tls, None, None))
-    transport, attempt = WorkerTransport(gateways), Attempt(gateways.current, "t", timeout, 0, 0)
+    transport, attempt = Transport(gateways), Attempt(gateways.current, "t", timeout, 0, 0)
     return lambda body=None: transport.send(Request("POST", "/v1/x", body), attempt)
 
 
@@ -118,16 +149,12 @@ def test_an_accepted_request_keeps_its_outcome(server, post):
 
 
 def test_tls(server, post, tmp_path):
-    pem = tmp_path / "server.pem"
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=test",
-                    "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", pem, "-out", pem],
-                   check=True, capture_output=True)
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(pem)
-    server.socket = context.wrap_socket(server.socket, server_side=True)
+    tls = secure(server, tmp_path)
     server.start()
     url = server.url.replace("http", "https")
-    assert post(url, tls=ssl.create_default_context(cafile=pem)) == {}
+    assert post(url, tls=tls) == {}
+    with pytest.raises(PawlError, match="mismatch"):
+        post(url.replace("127.0.0.1", "localhost"), tls=tls, timeout=3600)
     with pytest.raises(PawlError, match="certificate verify failed") as failure:
         post(url, timeout=3600)
     assert failure.value.outcome == "none"
@@ -135,6 +162,83 @@ def test_tls(server, post, tmp_path):
     worker.step("a")(lambda step: None)
     with pytest.raises(PawlError, match="certificate verify failed"):
         worker.run()
+
+
+def test_tls_through_a_forward_proxy(server, proxy, post, tmp_path, monkeypatch):
+    tls, proxy.behind = secure(server, tmp_path), server.server_address
+    monkeypatch.setenv("https_proxy", proxy.url)
+    monkeypatch.setenv("no_proxy", "")
+    server.start()
+    proxy.start()
+    assert post("https://gateway.test", tls=tls) == {}
+    assert (proxy.paths, server.paths) == (["gateway.test:443"], ["/v1/x"])
+
+
+def test_the_callers_headers(server):
+    server.start()
+    headers = {"host": "gateway.test", "x-team": "a", "Accept-Encoding": "br"}
+    Client(server.url, token="t", headers=headers).request("POST", "/v1/x")
+    [(_, sent)] = server.seen
+    assert [sent.get_all(name) for name in (*headers, "Content-Length")] == [
+        ["gateway.test"], ["a"], ["gzip"], ["0"]]
+
+
+def test_a_tracer_that_wraps_httpx_sees_the_calls_of_a_client(server, monkeypatch):
+    original = httpx.HTTPTransport.handle_request
+
+    @functools.wraps(original)
+    def traced(transport, request):
+        request.headers["Traceparent"] = "mine"
+        return original(transport, request)
+
+    server.start()
+    monkeypatch.setattr(httpx.HTTPTransport, "handle_request", traced)
+    Client(server.url, token="t").request("POST", "/v1/x")
+    worker_sender(server.url)()
+    assert [headers["Traceparent"] for _, headers in server.seen] == ["mine", None]
+
+
+@pytest.mark.parametrize(("rest", "connections"), [
+    (b"", 1), (b"junk", 2), (KEPT + b'Content-Length: 7\r\n\r\n{"a":1}', 2),
+], ids=["nothing", "junk", "response"])
+def test_a_connection_is_reused_unless_more_follows_its_response(server, rest, connections):
+    server.response, server.closes = KEPT + b"Content-Length: 2\r\n\r\n{}" + rest, False
+    server.start()
+    with Client(server.url, token="t") as client:
+        assert [client.request("POST", "/v1/x") for _ in range(2)] == [{}, {}]
+    assert len({address for address, _ in server.seen}) == connections
+
+
+@pytest.mark.parametrize(("response", "problem"), [
+    (b"SSH-2.0-Other\r\n", r"malformed response from .* not valid HTTP .*SSH-2\.0"),
+    (OK + b"Transfer-Encoding: chunked\r\n\r\nxyz\r\n", "malformed response .* chunk size"),
+    (OK + b"Content-Encoding: gzip\r\n\r\n{}", "malformed response .* cannot be decompressed"),
+    (OK + b"Long: " + b"a" * 200_000, "malformed response .* headers exceed"),
+    (OK + b"Content-Length: 3\r\n\r\n{}", "before the end of the body"),
+    (OK + b"Transfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n", "before the end of the body"),
+    (OK + b"Content-Encoding: gzip\r\n\r\n" + gzip.compress(b"{}")[:-4], "is incomplete"),
+    (b"", "no response .* was closed"),
+], ids=["other", "chunk", "gzip", "head", "cut", "cut-chunks", "cut-gzip", "empty"])
+def test_a_broken_response_is_named(server, response, problem):
+    server.response = response
+    server.start()
+    with pytest.raises(PawlError, match=problem) as failure:
+        worker_sender(server.url)()
+    assert (failure.value.code, failure.value.outcome) == ("NETWORK", "unknown")
+
+
+def test_a_response_can_arrive_byte_by_byte():
+    body = gzip.compress(b"{}")
+    data = (b"HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\n" + KEPT
+            + b"Content-Encoding: gzip\r\nTransfer-Encoding: chunked\r\n\r\n"
+            + b"%x\r\n%b\r\n0\r\nPawl-Api: 2\r\n\r\n" % (len(body), body))
+    response, received = Response("GET"), b""
+    for byte in data:
+        assert not response.is_complete
+        response.feed(bytes([byte]))
+        received += response.take_body()
+    assert (response.status, received, response.keeps_connection) == (200, b"{}", True)
+    assert (response.headers["Pawl-Api"], response.headers.get("Link")) == ("1", None)
 
 
 def test_the_callers_http_client(client, deploy):

@@ -23,6 +23,10 @@ def _is_traced(handler: object) -> bool:
     return hasattr(handler, "__wrapped__")
 
 
+def _has_tracer() -> bool:
+    return _is_traced(httpx.HTTPTransport.handle_request)
+
+
 def _busy(attempt: Attempt) -> PawlError:
     return PawlError(f"all connections to {attempt.gateway.url} are busy",
                      code="NETWORK", retryable=True)
@@ -49,7 +53,7 @@ class Combiner:
 
     def __init__(self, gateways: Gateways) -> None:
         self.gateways = gateways
-        self._transport = Transport(gateways)
+        self._transport = Transport(gateways, _has_tracer)
         self._is_closed = False
         self._enter_process()
 
@@ -70,7 +74,7 @@ class Combiner:
         self._is_closed = False
         groups, woken = self._groups, threading.Event()
         member = Member(request, attempt, woken.set)
-        group = None if _is_traced(httpx.HTTPTransport.handle_request) else groups.join(member)
+        group = None if _has_tracer() else groups.join(member)
         try:
             if group:
                 with groups.lane(request, member.attempt).request(group):

@@ -1,25 +1,23 @@
 """The open body of a response with server-sent events. It owns its connection."""
 
+from collections.abc import Mapping
+
 import httpx
 
+from pawl._connections import Connection
 from pawl._responses import EVENTS_TYPE
 
 _SILENCE_SECONDS_MAX = 45.0  # A gateway sends a comment every 15 seconds.
 
 
-def has_events(response: httpx.Response) -> bool:
-    return response.status_code == 200 and EVENTS_TYPE in response.headers.get("Content-Type", "")
+def has_events(status: int, headers: Mapping[str, str]) -> bool:
+    return status == 200 and EVENTS_TYPE in headers.get("Content-Type", "")
 
 
 class EventBody:
-    def __init__(
-        self, request: httpx.Request, response: httpx.Response,
-        connection: httpx.HTTPTransport | None,
-    ) -> None:
-        request.extensions["timeout"]["read"] = _SILENCE_SECONDS_MAX
-        self._response = response
+    def __init__(self, connection: Connection) -> None:
         self._connection = connection
-        self._chunks = response.iter_bytes()
+        self._chunks = filter(None, connection.chunks(_SILENCE_SECONDS_MAX))
 
     def read(self) -> bytes:
         """Return nothing once the body has ended, broken, or become silent."""
@@ -29,9 +27,7 @@ class EventBody:
             return b""
 
     def close(self) -> None:
-        self._response.close()
-        if self._connection:
-            self._connection.close()
+        self._connection.close()
 
 
 class AsyncEventBody:

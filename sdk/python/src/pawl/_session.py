@@ -26,9 +26,8 @@ from pawl._responses import Form, having
 from pawl._retries import Backoff, Retries
 from pawl._step import Step
 from pawl._streams import RETRY_SECONDS
-from pawl._transport import Reader
+from pawl._transport import Reader, Transport
 from pawl._values import encode
-from pawl._worker_transport import WorkerTransport
 
 _DEFAULT_LEASE = 10.0
 _REQUEST_TIMEOUT = 30.0
@@ -105,7 +104,7 @@ class Session:
         self.is_rejected = False  # the cluster has rejected the token since the last answer
         self.error: PawlError | None = None  # of the last poll, if it failed on every gateway
         self._gateways = gateways
-        self._transport = WorkerTransport(gateways)
+        self._transport = Transport(gateways)
         self._submit = submit
         self._description = description | {"host": socket.gethostname(), "pid": os.getpid()}
         self._on_failure = on_failure
