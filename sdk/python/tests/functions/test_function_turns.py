@@ -10,6 +10,7 @@ import random
 import uuid
 import weakref
 from dataclasses import dataclass, field
+from typing import Any
 
 import pytest
 
@@ -548,6 +549,20 @@ def test_a_run_of_0_8_continues_as_it_was_recorded(start, flow, now, earlier):
     run.turns[-1]["events"].append({"command": "commit"})
     with pytest.raises(pawl.WorkflowCodeError, match="the history has"):
         run.replay(flow)
+
+
+@pytest.mark.parametrize("kind", [Any, dict])
+def test_a_run_of_0_8_replays_although_it_changes_its_input(start, kind):
+    async def flow(ctx, order: kind):
+        order["stage"] += 1
+        task = asyncio.create_task(work(order), eager_start=True)
+        await other(2)
+        await task
+
+    run = start(flow, {"stage": 0}, True)
+    run.turns[0]["events"][0]["value"] = {"stage": 0}
+    del run.turns[0]["memo"]
+    run.replay(flow)
 
 
 def test_an_eager_task_runs_before_its_creator_continues(start):

@@ -1,5 +1,6 @@
 """Takes the turns of one run, and replays those that the cluster has recorded."""
 
+import copy
 import functools
 import threading
 import time
@@ -204,8 +205,10 @@ class Execution:
         `accepted` has the digests of the changed arguments that an operator has accepted.
         """
         is_from_start = self.number == 0
+        # The function may change the values of its inputs, which a second replay needs again.
+        is_old = is_from_start and any("runtime" not in (turn.get("memo") or {}) for turn in turns)
         try:
-            self._replay(turns, accepted)
+            self._replay(copy.deepcopy(turns) if is_old else turns, accepted)
         except WorkflowCodeError:
             may_be_of_0_8 = is_from_start and self._program.loop.has_departed_from_0_8
             if not (may_be_of_0_8 and self._replays_as_0_8(turns, accepted)):
