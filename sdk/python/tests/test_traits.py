@@ -14,7 +14,7 @@ from pawl._declared import delivery
 from pawl._values import convert, to_json
 from pawl._values.differences import Origin
 from pawl._values.renames import renames
-from pawl._values.traits import is_closed, is_restored
+from pawl._values.traits import is_closed, is_restored, writes_own_json
 
 
 class Line(pydantic.BaseModel):
@@ -108,6 +108,20 @@ def test_a_change_is_still_found(value, path):
 ])
 def test_nan_never_becomes_null(value):
     with pytest.raises(ValueError, match="NaN"):
+        to_json(value)
+
+
+class Stock(pydantic.BaseModel):
+    counts: dict[str, int]
+
+
+@pytest.mark.parametrize(("value", "problem"), [
+    (Line(price=1, quantity=2**64), "64 bits"), (Line(price=1, note="\ud83d"), "surrogate"),
+    (Stock(counts={"a": -(2**70)}), "64 bits"),
+])
+def test_a_model_that_writes_its_own_json_is_still_checked(value, problem):
+    assert writes_own_json(type(value))
+    with pytest.raises(ValueError, match=problem):
         to_json(value)
 
 

@@ -17,7 +17,7 @@ from pawl._middleware import Middleware, around, around_async
 from pawl._problems import problem
 from pawl._signature import signature_of
 from pawl._step import Step
-from pawl._values import convert
+from pawl._values import convert, encode
 
 _STOP_DELAY_MAX = 5.0
 
@@ -25,8 +25,8 @@ _STOP_DELAY_MAX = 5.0
 class Handler:
     def __init__(self, function: Callable[..., Any], input_type: Any = Any) -> None:
         self.function = function
-        self.deliver: Callable[[Step[Any], Any], Any] | None = None
-        """Turns a result into the output of the step, or raises ValueError."""
+        self.deliver: Callable[[Step[Any], Any], bytes] | None = None
+        """Turns a result into the JSON output of the step, or raises ValueError."""
         self._signature = signature_of(function)
         if self._signature.expects_input:
             log.warning("the handler %s receives the Step, and not its input; decorate it with "
@@ -75,8 +75,8 @@ def completed(job: Job, handler: Handler, output: Any) -> bytes:
     if job.step.detached:
         return job.encode_report("detached")
     try:
-        output = handler.deliver(job.step, output) if handler.deliver else output
-        return job.encode_report("completed", output=output)
+        text = handler.deliver(job.step, output) if handler.deliver else encode(output)
+        return b'%b,"output":%b}' % (job.encode_report("completed")[:-1], text)
     except ValueError as error:
         return invalid_result(job, str(error))
 

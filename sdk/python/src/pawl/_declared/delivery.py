@@ -1,14 +1,15 @@
 """Tells the user if a value would not arrive as it was sent."""
 
+import json
 import threading
 from collections.abc import Callable
 from typing import Any
 from warnings import showwarning
 
 from pawl._values import convert, to_json
-from pawl._values.classes import check_classes
+from pawl._values.classes import check_classes, may_change
 from pawl._values.comparison import changes, may_differ
-from pawl._values.encoding import NotPlain, plain_copy
+from pawl._values.encoding import to_text
 from pawl._values.losses import SECRET_REMEDY, masked_secrets
 
 
@@ -42,20 +43,15 @@ def _warn_of_secret(value: Any, written: Any, subject: str, warnings: Warnings) 
                               f"asterisks; if the receiver reads it, {SECRET_REMEDY}")
 
 
-def delivered(value: Any, target: Any, subject: str, warnings: Warnings) -> Any:
+def delivered(value: Any, target: Any, subject: str, warnings: Warnings) -> bytes:
     """Return a value as JSON for a receiver that declares `target`, and warn if it changes.
 
     Raises ValueError if JSON cannot hold it, or if it would arrive as another class.
     """
-    if target in (Any, object) or (target is type(value) and target in (dict, list)):
-        try:
-            return plain_copy(value)
-        except NotPlain:
-            pass
-
-    data = to_json(value, target)
-    check_delivery(value, data, target, subject, warnings)
-    return data
+    text = to_text(value, target)
+    if may_change(value, target) or may_differ(value, target):
+        check_delivery(value, json.loads(text), target, subject, warnings)
+    return text
 
 
 def check_delivery(value: Any, data: Any, target: Any, subject: str, warnings: Warnings) -> None:

@@ -3,6 +3,7 @@
 import contextvars
 import datetime
 import functools
+import json
 import math
 import re
 import sys
@@ -11,8 +12,8 @@ from typing import Any, Protocol
 
 from pawl._declared.guards import source_line
 from pawl._errors import message_of
-from pawl._values import to_json
-from pawl._values.encoding import NotPlain, plain_copy
+from pawl._values.encoding import NotPlain, plain_copy, to_text
+from pawl._values.losses import has_mask
 
 Json = dict[str, Any]
 Duration = float | datetime.timedelta
@@ -81,8 +82,8 @@ performer: contextvars.ContextVar[Performer] = contextvars.ContextVar("pawl.perf
 class Operation[Result](Coroutine[Any, Any, Result]):
     """A step, a wait or a child workflow. It starts when it is awaited, or when its task starts."""
 
-    __slots__ = ("_coroutine", "_performer", "arguments", "declaration", "is_plain", "name", "read",
-                 "source", "target", "use", "value")
+    __slots__ = ("_coroutine", "_performer", "arguments", "declaration", "has_mask", "is_plain",
+                 "name", "read", "source", "target", "use", "value")
 
     def __init__(
         self, name: str, arguments: Any, read: Callable[[Any], Result], use: Json | None = None,
@@ -93,9 +94,10 @@ class Operation[Result](Coroutine[Any, Any, Result]):
         caller = sys._getframe(2)
         self.name = name
         try:
-            self.arguments, self.is_plain = plain_copy(arguments), True
+            self.arguments, self.is_plain, self.has_mask = plain_copy(arguments), True, False
         except NotPlain:
-            self.arguments, self.is_plain = to_json(arguments, target), False
+            text = to_text(arguments, target)
+            self.arguments, self.is_plain, self.has_mask = json.loads(text), False, has_mask(text)
         self.value = arguments  # as the function passed them
         self.target = target  # the type that their receiver declares
         self.read = read

@@ -36,7 +36,7 @@ def check_secrets(operation: Operation[Any]) -> None:
     """Raise ValueError if an operation would receive asterisks in place of a secret."""
     if isinstance(operation.declaration, Inline):  # A closure receives the value itself.
         return
-    if operation.is_plain:
+    if not operation.has_mask:
         return
     if path := next(masked_secrets(operation.value, operation.arguments, "value"), None):
         raise ValueError(f"{operation.name} has not run, because it would receive asterisks for "

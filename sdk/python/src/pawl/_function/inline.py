@@ -1,6 +1,5 @@
 """Steps whose handler is a closure of the function."""
 
-import contextlib
 import copy
 import functools
 import inspect
@@ -14,9 +13,9 @@ from pawl._declared.declarations import Declaration, InlineOptions, step
 from pawl._declared.delivery import Warnings, delivered
 from pawl._handlers import Handler
 from pawl._step import Step
-from pawl._values import to_json
+from pawl._values import encode, to_json
 from pawl._values.comparison import changes
-from pawl._values.encoding import NotPlain, plain_copy
+from pawl._values.encoding import NotPlain, is_plain, plain_copy
 
 _NAME = re.compile(r"[^/~\x00-\x1f\x7f]+")
 _NAME_BYTES_MAX = 128
@@ -80,12 +79,12 @@ class Inline(Declaration):
         handler.deliver = lambda _step, result: self._delivered(result, warnings)
         return handler
 
-    def _delivered(self, result: Any, warnings: Warnings) -> Any:
+    def _delivered(self, result: Any, warnings: Warnings) -> bytes:
         if self._result_type is types.NoneType:
-            return None
+            return encode(None)
         if self._result_type is Any:
-            with contextlib.suppress(NotPlain):
-                return plain_copy(result)
+            if is_plain(result):
+                return encode(result)
             for change in changes(result, to_json(result), "value"):
                 if change.sent is not tuple:
                     raise ValueError(f"cannot be delivered: {change}; pass its type as returns=")

@@ -6,6 +6,7 @@ import contextvars
 import functools
 import hashlib
 import inspect
+import json
 import typing
 import weakref
 from collections.abc import Awaitable, Callable, Mapping
@@ -692,7 +693,7 @@ class Program:
     # Values
 
     def _convert(self, value: Any, target: Any) -> Any:
-        if target is Any:
+        if target is Any or type(value) is target:
             return value
         read = functools.partial(convert, target=target, path="value")
         result = self.defaults.read(value, target, read, self._place)
@@ -712,7 +713,7 @@ class Program:
         try:
             if self.is_replaying or target is Any:
                 return to_json(value, target)
-            return delivered(value, target, subject, self._warnings)
+            return json.loads(delivered(value, target, subject, self._warnings))
         except ValueError as error:
             kind = CutText if isinstance(error, CutText) else ValueError
             raise kind(f"{subject} {error}") from None

@@ -66,7 +66,7 @@ class Registry:
         if self._handlers.setdefault(type, handler).function != step.handler:
             raise ValueError(f"the step type {type!r} already has a handler")
 
-    def _deliver(self, declared: DeclaredStep[Any, Any], _step: Step[Any], result: Any) -> Any:
+    def _deliver(self, declared: DeclaredStep[Any, Any], _step: Step[Any], result: Any) -> bytes:
         subject = f"the result of {declared.name}"
         return delivered(result, declared._result_type, subject, self.warnings)
 

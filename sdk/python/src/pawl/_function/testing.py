@@ -37,6 +37,7 @@ from pawl._step import Step
 from pawl._typed import Definition, name_of, types_of
 from pawl._values import convert, encode, to_json
 from pawl._values.classes import to_checked_json
+from pawl._values.encoding import to_text
 
 _STEPS_MAX = 100_000  # for one call, after which the run counts as endless
 _ALWAYS_REPLAYED_OPERATIONS = 100
@@ -343,7 +344,7 @@ def _mock_handler(mock: Callable[[Any], Any], input_type: Any) -> Handler:
         return mock(step.input)
 
     handler = Handler(call, input_type)
-    handler.deliver = lambda _step, result: to_json(result, object)
+    handler.deliver = lambda _step, result: to_text(result, object)
     return handler
 
 

@@ -69,7 +69,7 @@ def _has_only_leaves(items: Collection[Any], target: Any) -> bool:
             and set(map(type, items)) == {target})
 
 
-def _may_change(value: Any, target: Any) -> bool:
+def may_change(value: Any, target: Any) -> bool:
     if value is None or not _declares_class(target):
         return False
 
@@ -77,25 +77,25 @@ def _may_change(value: Any, target: Any) -> bool:
     target, kind, arguments = _layout(target)
     if kind is types.UnionType:
         choice = _tagged_choices(target).get(sent)
-        return choice is None or _may_change(value, choice)
+        return choice is None or may_change(value, choice)
     if is_typed_dict(target) and isinstance(value, Mapping):
-        return any(_may_change(value.get(key), hint)
+        return any(may_change(value.get(key), hint)
                    for key, hint in item_hints(target, value).items())
     if is_own_class(kind):
-        return sent is not kind or any(_may_change(getattr(value, name, None), hint)
+        return sent is not kind or any(may_change(getattr(value, name, None), hint)
                                        for name, hint in _fields_with_classes(target))
     if isinstance(value, Mapping) and len(arguments) == 2:
-        return any(_may_change(key, arguments[0]) or _may_change(item, arguments[1])
+        return any(may_change(key, arguments[0]) or may_change(item, arguments[1])
                    for key, item in value.items())
     if isinstance(value, Collection) and (len(arguments) == 1 or ... in arguments):
         return not _has_only_leaves(value, arguments[0]) and any(
-            _may_change(item, arguments[0]) for item in value)
+            may_change(item, arguments[0]) for item in value)
     return True
 
 
 def check_classes(value: Any, data: Any, target: Any) -> None:
     """Raise ValueError if `data`, the JSON of a value, would be read as another class."""
-    if not _may_change(value, target):
+    if not may_change(value, target):
         return
 
     try:

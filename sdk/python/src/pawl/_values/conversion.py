@@ -16,6 +16,7 @@ import types
 import typing
 import uuid
 from collections import abc
+from collections.abc import Callable
 from typing import Any
 
 from pawl._shapes import as_integer, check_record
@@ -239,21 +240,39 @@ def _to_union(value: Any, choices: tuple[Any, ...], path: str) -> Any:
     return best[0]
 
 
-def _plan(target: Any) -> list[tuple[Field, Any, frozenset[Any]]]:
-    """Return each field of a dataclass, its type, and the JSON types that need no conversion."""
-    plan = []
-    for field in fields(typing.get_origin(target) or target):
-        hint = hints(target)[field.name]
-        choices = typing.get_args(hint) if typing.get_origin(hint) is types.UnionType else ()
-        is_optional = len(choices) == 2 and types.NoneType in choices
-        unchanged = frozenset(each for each in (choices if is_optional else [hint])
-                              if each in _SCALARS)
-        plan.append((field, hint, unchanged))
-    return plan
+class _Member(typing.NamedTuple):
+    """How one field of a dataclass is read. `convert` would decide that again for each value."""
+
+    name: str
+    unchanged: frozenset[Any]
+    """The JSON types that need no conversion."""
+    parse: Callable[[str], Any] | None
+    """Converts a string. If it fails, `convert` names the problem."""
+    hint: Any
+    field: Field
+
+
+def _member(field: Field, hint: Any) -> _Member:
+    choices = typing.get_args(hint) if typing.get_origin(hint) is types.UnionType else ()
+    if len(choices) != 2 or types.NoneType not in choices:
+        choices = (hint,)
+
+    classes = [each for each in choices if isinstance(each, type) and field.is_argument]
+    unchanged = frozenset(each for each in classes if each in _SCALARS)
+    parsers = (each if isinstance(each, enum.EnumType) else _FROM_STRING.get(each)
+               for each in classes)
+    return _Member(field.name, unchanged, next((each for each in parsers if each), None), hint,
+                   field)
+
+
+def _plan(target: Any) -> list[tuple[Any, ...]]:
+    # The interpreter unpacks a plain tuple faster.
+    return [tuple(_member(field, hints(target)[field.name]))
+            for field in fields(typing.get_origin(target) or target)]
 
 
 @per_type
-def _final_plan(target: Any) -> list[tuple[Field, Any, frozenset[Any]]] | None:
+def _final_plan(target: Any) -> list[tuple[Any, ...]] | None:
     """Return None unless the type is a dataclass whose annotations are all resolved."""
     is_final = (dataclasses.is_dataclass(target) and not is_model(target)
                 and not any(map(is_unresolved, hints(target).values())))
@@ -264,17 +283,21 @@ def _to_dataclass(value: dict[str, Any], target: Any, path: str) -> Any:
     kind = target if type(target) is type else typing.get_origin(target) or target
     arguments: dict[str, Any] = {}
     generated: dict[str, Any] = {}
-    for field, hint, unchanged in _final_plan(target) or _plan(target):
-        name = field.name
+    for name, unchanged, parse, hint, field in _final_plan(target) or _plan(target):
         if name not in value:
             if field.is_required:
                 raise ValueError(f"{path}.{name} is missing")
+        elif type(item := value[name]) in unchanged:
+            arguments[name] = item
+        elif parse and type(item) is str:
+            try:
+                arguments[name] = parse(item)
+            except (ValueError, ArithmeticError):
+                arguments[name] = convert(item, hint, f"{path}.{name}")
         elif field.is_argument:
-            item = value[name]
-            arguments[name] = (item if type(item) in unchanged
-                               else convert(item, hint, f"{path}.{name}"))
+            arguments[name] = convert(item, hint, f"{path}.{name}")
         elif field.has_factory and not unsupported(hint):
-            generated[name] = convert(value[name], hint, f"{path}.{name}")
+            generated[name] = convert(item, hint, f"{path}.{name}")
 
     result = kind(**arguments)
     for name, member in generated.items():  # The constructor has generated another value.

@@ -17,7 +17,7 @@ from collections.abc import Collection, Mapping, Set
 from typing import Any
 
 from pawl._values.losses import SECRET_REMEDY, masked_secrets
-from pawl._values.traits import is_closed, per_type
+from pawl._values.traits import is_closed, per_type, writes_own_json
 
 _INTEGERS = range(-(2**63), 2**64)
 # Together, these find 19 digits in a row several times faster than a regular expression.
@@ -92,10 +92,19 @@ _encode = json.JSONEncoder(
 ).encode
 
 
+def _text(value: Any) -> bytes:
+    if writes_own_json(type(value)):
+        with contextlib.suppress(ValueError):  # The general way then finds the reason.
+            text: bytes = value.__pydantic_serializer__.to_json(value, by_alias=True,
+                                                                warnings="error")
+            return text
+    return _encode(value).encode()
+
+
 def encode(value: Any) -> bytes:
     """Return `value` as JSON. Raises ValueError if pawl could not store it unchanged."""
     try:
-        text = _encode(value).encode()
+        text = _text(value)
         if _LONG_NUMBER in text.translate(_DIGITS_TO_ZEROS):
             json.loads(text, parse_int=_check_integer)
         return text
@@ -156,11 +165,12 @@ def plain_copy(value: Any, depth: int = 0) -> Any:
         if _INTEGERS.start <= value < _INTEGERS.stop:
             return value
     elif kind is dict and depth < _PLAIN_DEPTH_MAX:
-        copy = {}
+        copy = value.copy()
         for key, member in value.items():
             if type(key) is not str or not key.isascii():
                 raise NotPlain
-            copy[key] = plain_copy(member, depth + 1)
+            if type(member) is not str or not member.isascii():  # A call costs more than this test.
+                copy[key] = plain_copy(member, depth + 1)
         return copy
     elif kind is list and depth < _PLAIN_DEPTH_MAX:
         return [plain_copy(item, depth + 1) for item in value]
@@ -177,19 +187,13 @@ def is_plain(value: Any) -> bool:
     return True
 
 
-def to_json(value: Any, target: Any = Any) -> Any:
-    """Return a value as JSON data that shares nothing with it. Raises ValueError as `encode` does.
+def to_text(value: Any, target: Any) -> bytes:
+    """Like `encode`, for a receiver that declares `target`.
 
-    `target` is the type that the receiver declares. Sets, durations and times of day need one,
-    because nothing else could restore them.
+    Sets, durations and times of day need such a type, because nothing else could restore them.
     """
     try:
-        return plain_copy(value)
-    except NotPlain:
-        pass
-
-    try:
-        return json.loads(encode(value).decode())
+        return encode(value)
     except ValueError:
         if target is Any:
             raise
@@ -198,4 +202,13 @@ def to_json(value: Any, target: Any = Any) -> Any:
         flat = _flattened(value)
     except (TypeError, ValueError, RecursionError) as error:
         raise ValueError(f"cannot be serialised: {error}") from None
-    return to_json(flat)
+    return encode(flat)
+
+
+def to_json(value: Any, target: Any = Any) -> Any:
+    """Return a value as JSON data that shares nothing with it. Raises ValueError as `to_text`."""
+    try:
+        return plain_copy(value)
+    except NotPlain:
+        pass
+    return json.loads(to_text(value, target).decode())

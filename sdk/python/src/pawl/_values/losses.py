@@ -15,6 +15,11 @@ def _is_secret(kind: Any) -> bool:
     return hasattr(kind, "get_secret_value")
 
 
+def has_mask(text: bytes) -> bool:
+    """Whether JSON may have asterisks in place of a secret."""
+    return _MASK.encode() in text
+
+
 def masked_secrets(value: Any, written: Any, path: str) -> Iterator[str]:
     """Yield the paths of the secrets within `value` for which its JSON has only asterisks."""
     # Few values have any, and a walk through each would take a twelfth of a worker's time.

@@ -97,6 +97,12 @@ def is_closed(target: Any) -> bool:
 
 
 @per_type
+def writes_own_json(kind: Any) -> bool:
+    """Whether Pydantic's JSON of a class needs no check. It would write a NaN as null."""
+    return is_model(kind) and is_closed(kind) and float not in parts(kind)
+
+
+@per_type
 def may_generate(target: Any) -> bool:
     """Whether reading a value can call the default factory of a field."""
     records = filter(is_record, (typing.get_origin(part) or part for part in parts(target)))
