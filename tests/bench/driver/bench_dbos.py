@@ -6,12 +6,15 @@ import importlib
 import json
 import sys
 import types
+from collections.abc import Iterator
+from typing import Any
 
 from figures import Figures, median, report
 from harness import ROOT, BenchError, build, documents, run, work_directory
 from options import add_json, add_shared
 
 INSTALLED = ROOT / 'build' / 'dbos'
+PYTHON = INSTALLED / 'bin' / 'python'
 LOAD = ROOT / 'tests' / 'bench' / 'rivals' / 'dbos' / 'load.py'
 SECONDS_MIN = 10  # with many open workflows, each takes seconds
 REPORT = """\
@@ -23,14 +26,20 @@ def is_installed() -> bool:
     return (INSTALLED / 'requirements.txt').exists()
 
 
-def measure(concurrency: int, seconds: int, payload: int) -> Figures:
+@contextlib.contextmanager
+def database() -> Iterator[Any]:
+    """Runs a PostgreSQL server that syncs its log."""
     sys.path.append(str(ROOT / 'tests' / 'process' / 'support'))
     databases = importlib.import_module('databases')
-    seconds = max(seconds, SECONDS_MIN)
     with work_directory() as directory, contextlib.ExitStack() as stack:
         owner = types.SimpleNamespace(defer=stack.callback, path=directory.joinpath)
-        url = databases.PostgreSQL(owner, '--fsync=on', '--shared_buffers=128MB').url()
-        words = (INSTALLED / 'bin' / 'python', LOAD, url, concurrency, seconds)
+        yield databases.PostgreSQL(owner, '--fsync=on', '--shared_buffers=128MB')
+
+
+def measure(concurrency: int, seconds: int, payload: int) -> Figures:
+    seconds = max(seconds, SECONDS_MIN)
+    with database() as server:
+        words = (PYTHON, LOAD, server.url(), concurrency, seconds)
         output = run(*words, stdin=documents(payload), seconds_max=seconds + 60)
     return dict(json.loads(output.splitlines()[-1]))
 
