@@ -9,6 +9,7 @@
 
 #include "client/lib/answer.h"
 #include "programs/cli/workflow/commands.h"
+#include "programs/common/shell/json_given.h"
 #include "programs/common/shell/session.h"
 #include "programs/common/shell/text_file.h"
 #include "proto/base/array.h"
@@ -88,7 +89,7 @@ static enum pawl_error line_hash(struct line *line, const char *definition, stru
 {
     struct buffer value = {0}, content = {.limit = LARGE_BUFFER_BYTES_MAX};
     uint8_t hash[crypto_generichash_BYTES];
-    enum pawl_error error = json_read_large(line->text, &value_limits_large, true, &value, diag);
+    enum pawl_error error = json_value_read("this line", line->text, true, &value, diag);
     if (error == PAWL_OK) {
         buffer_append(&content, definition, strlen(definition) + 1);
         json_write(buffer_bytes(&value), JSON_COMPACT, &content);

@@ -14,5 +14,8 @@ MUST_USE enum pawl_error json_given_text(const char *option, const char *given, 
                                          struct pawl_diag *diag);
 /* What helps when it is not JSON; NULL: nothing usual. */
 const char *json_given_advice(const char *given);
+/* Like json_read_large, but explains a value beyond the limit. `name` is where the text is. */
+MUST_USE enum pawl_error json_value_read(const char *name, struct bytes json, bool is_input,
+                                         struct buffer *value, struct pawl_diag *diag);
 
 #endif

@@ -1,5 +1,6 @@
 """The command line, scripts, connectors and archives take and give whole values."""
 import json
+import os
 import re
 import subprocess
 from pathlib import Path
@@ -48,6 +49,24 @@ def test_a_value_passes_through_a_program_and_is_summarised(test, size):
     summarised = test.pawl_ok('-o', 'json', 'wf', 'show', 'one').json['input']
     rejected = test.pawl('wf', 'start', name, '-i', json.dumps(summarised))
     assert rejected.code != 0 and f'download {id}, and replace the object' in rejected.err
+
+
+@pytest.mark.shared
+def test_a_value_beyond_the_limit_is_explained(test):
+    test.use_node()
+    name, size = deploy(test, only({'call': 'unserved'})), (64 << 20) + 1
+    path = test.write('over.json', json.dumps('x' * (size - 5)))
+    huge = test.write('huge.json', '')
+    os.truncate(huge, 300_000_000)
+
+    for words, told in ((('-i', f'@{path}'), f'over.json has {size} bytes'),
+                        (('--from', path), f'over.json:1:0: the value in this line has {size} '),
+                        (('-i', f'@{huge}'), 'huge.json has 300000000 bytes'),
+                        (('-i', '@/dev/zero'), 'has more than 192 MiB')):
+        rejected = test.pawl('wf', 'start', name, *words)
+        assert rejected.code == 2 and told in rejected.err and '64 MiB' in rejected.err
+        assert 'nothing was changed; store the data with pawl file put' in rejected.err
+    assert test.pawl_ok('-o', 'json', 'wf', 'ls').json['workflows'] == []
 
 
 @pytest.mark.shared
