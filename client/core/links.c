@@ -4,6 +4,7 @@
 
 #include "client/core/state.h"
 #include "proto/base/random.h"
+#include "proto/large/protocol.h"
 
 enum {
     LINKS_WANTED = 2,
@@ -154,7 +155,7 @@ void link_dialled(struct client_core *core, uint32_t slot, uint64_t connection)
     link->told_term = 0;
     const struct msg_hello hello = {
         .version_min = PROTOCOL_VERSION,
-        .version_max = PROTOCOL_VERSION,
+        .version_max = PROTOCOL_VERSION_HANDLES,
         .cluster = core->cluster,
         .session = core->session,
         .name = label_bytes(&core->name),

@@ -34,6 +34,7 @@
 #include "node/replica/sessions/remote.h"
 #include "node/replica/sessions/sessions.h"
 #include "node/replica/welcome.h"
+#include "proto/large/protocol.h"
 #include "proto/reasons/reasons.h"
 
 static void close_connection(struct replica *replica, struct client_connection *connection)
@@ -210,7 +211,10 @@ static enum pawl_error greet(struct replica *replica, struct client_connection *
     connection->caller.login = hello.login;
     connection->credential = NULL;
     const struct replica_options *options = &replica->options;
-    struct msg_welcome welcome = {.version = PROTOCOL_VERSION,
+    connection->takes_handles = hello.version_max >= PROTOCOL_VERSION_HANDLES;
+    const uint32_t version =
+        connection->takes_handles ? PROTOCOL_VERSION_HANDLES : PROTOCOL_VERSION;
+    struct msg_welcome welcome = {.version = version,
                                   .cluster = options->cluster,
                                   .node = options->node,
                                   .name = options->name,

@@ -5,6 +5,7 @@
 #include "node/replica/sessions/callers.h"
 #include "node/replica/sessions/connections.h"
 #include "node/replica/sessions/credentials.h"
+#include "proto/large/protocol.h"
 
 static bool is_former_cluster(const struct replica *replica, struct id128 cluster)
 {
@@ -60,7 +61,7 @@ void welcome_decide(const struct replica *replica, const struct client_connectio
     welcome->has_standard_names = is_remote
                                       ? caller_committed(partition, connection)->has_standard_names
                                       : partition->credentials.are_defaults_required;
-    if (hello->version_min > PROTOCOL_VERSION || hello->version_max < PROTOCOL_VERSION)
+    if (hello->version_min > PROTOCOL_VERSION_HANDLES || hello->version_max < PROTOCOL_VERSION)
         welcome->error = PAWL_E_VERSION;
     else if (is_superseded || !is_own_cluster(replica, hello))
         welcome->error = PAWL_E_WRONG_CLUSTER;

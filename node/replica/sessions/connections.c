@@ -6,6 +6,7 @@
 #include "node/replica/base/tally.h"
 #include "node/replica/membership/cluster_version.h"
 #include "proto/base/utf8.h"
+#include "proto/value/handle.h"
 #include "workflow/privacy/redact.h"
 
 struct client_connection *connection_find(const struct replica *replica, uint64_t number)
@@ -156,6 +157,14 @@ void connection_respond(struct replica *replica, struct origin origin, enum pawl
     connection_respond_reason(replica, origin, error, NO_REASON, detail, answer, index);
 }
 
+static bool is_undecodable(const struct replica *replica, struct origin origin, struct bytes answer)
+{
+    const struct client_connection *connection = connection_find(replica, origin.connection);
+
+    return connection != NULL && !connection->takes_handles && origin.redacted_kind == 0 &&
+           value_has_handle(answer);
+}
+
 void connection_respond_reason(struct replica *replica, struct origin origin, enum pawl_error error,
                                struct reason reason, struct bytes detail, struct bytes answer,
                                uint64_t index)
@@ -166,6 +175,12 @@ void connection_respond_reason(struct replica *replica, struct origin origin, en
     struct pawl_diag space;
     if (error != PAWL_OK)
         detail = cluster_version_explain(&replica->partition, error, &reason, detail, &space);
+    if (error == PAWL_OK && is_undecodable(replica, origin, answer)) {
+        error = PAWL_E_VERSION;
+        detail = BYTES_LITERAL("the answer has a value of more than 1 MiB, which this client "
+                               "cannot read; nothing was changed; upgrade it to release 0.9.0");
+        answer = bytes_of(NULL, 0);
+    }
     buffer_reset(&replica->frame);
     (void)connection_encode_response(origin, error, reason, detail, answer, index, PAWL_E_LIMIT,
                                      &replica->frame);

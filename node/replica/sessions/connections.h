@@ -24,6 +24,7 @@ struct client_connection {
     uint64_t number;
     struct caller caller;
     bool is_greeted;
+    bool takes_handles;                      /* in answers (proto/large/protocol.h) */
     bool is_known;                           /* it was when it was greeted */
     const struct credential_row *credential; /* callers.c: as last found, ... */
     uint64_t credential_of;                  /* ... after so many changes of credentials */
