@@ -1,11 +1,14 @@
 #include "client/large/download.h"
 
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "proto/base/failpoint.h"
 #include "proto/large/summary.h"
 #include "proto/messages/remote_messages.h"
 #include "proto/text/json.h"
+
+enum { BEGIN_POLL_MS = 10 };
 
 struct download {
     struct transfer transfer;
@@ -60,6 +63,15 @@ static enum pawl_error json_make(struct pawl_answer *outcome, struct bytes prefi
                : PAWL_OK;
 }
 
+static enum pawl_error begin_await(const struct download *download, struct pawl_diag *diag)
+{
+    const struct download_order *order = &download->order;
+    for (; order->may_begin != NULL && !order->may_begin(order->user); usleep(BEGIN_POLL_MS * 1000))
+        if (!transfer_is_wanted(&download->transfer))
+            return diag_fail(diag, PAWL_E_CANCELLED, "the large value is no longer needed");
+    return PAWL_OK;
+}
+
 static void download_work(struct transfer *transfer)
 {
     struct download *download = (struct download *)transfer;
@@ -68,8 +80,9 @@ static void download_work(struct transfer *transfer)
     struct pawl_diag diag = {0};
     answer_set(outcome, PAWL_OK, bytes_of(NULL, 0), bytes_of(NULL, 0), restoration->index);
 
-    enum pawl_error error =
-        value_restore(restoration->value, member_fetch, download, &outcome->kept, &diag);
+    enum pawl_error error = begin_await(download, &diag);
+    if (error == PAWL_OK)
+        error = value_restore(restoration->value, member_fetch, download, &outcome->kept, &diag);
     if (error == PAWL_OK && restoration->wants_json)
         error = json_make(outcome, restoration->json_prefix, &diag);
     if (error == PAWL_OK) {

@@ -9,6 +9,8 @@ struct download_order {
     const struct restoration *restoration; /* is copied */
     uint32_t timeout_ms;                   /* as in struct transfer, like the next */
     const _Atomic bool *is_unwanted;
+    /* Polled on the transfer's thread, which takes no memory until it returns true; or NULL. */
+    bool (*may_begin)(void *user);
     /* Called once, on the handle's thread. It can take `outcome->kept`, which holds the value. */
     void (*done)(struct pawl *pawl, void *user, struct pawl_answer *outcome);
     void (*release)(void *user); /* on any thread, when `is_unwanted` is no longer read; or NULL */

@@ -108,7 +108,7 @@ void transfer_fail(struct transfer *transfer, enum pawl_error error, const char 
     outcome->detail = bytes_string(outcome->words);
 }
 
-static bool is_wanted(const struct transfer *transfer)
+bool transfer_is_wanted(const struct transfer *transfer)
 {
     return !atomic_load(&transfer->is_ended) &&
            (transfer->is_unwanted == NULL || !atomic_load(transfer->is_unwanted));
@@ -152,7 +152,7 @@ static void chunk_send(struct transfer *transfer, struct chunk_call *chunk)
 
     pthread_mutex_lock(gate);
     chunk->call.timeout_ms = timeout_left_ms(transfer, began_ms);
-    if (is_wanted(transfer) && handle_submit_foreign(pawl, &chunk->call.submission))
+    if (transfer_is_wanted(transfer) && handle_submit_foreign(pawl, &chunk->call.submission))
         while (sem_wait(&chunk->is_answered) != 0 && errno == EINTR)
             continue;
     pthread_mutex_unlock(gate);

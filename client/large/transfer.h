@@ -44,6 +44,7 @@ void transfers_cancel(struct pawl *pawl);
  * `outcome`. No such request is a command, so a timeout is no unknown outcome. */
 struct pawl_answer *transfer_ask(struct transfer *transfer, enum request_kind kind,
                                  const void *message);
+bool transfer_is_wanted(const struct transfer *transfer);
 void transfer_fail(struct transfer *transfer, enum pawl_error error, const char *detail);
 
 #endif

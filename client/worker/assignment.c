@@ -92,3 +92,14 @@ void assignments_trust_results(struct pawl_worker *worker)
 {
     worker->has_trusted_results = true;
 }
+
+void assignments_bound_memory(struct pawl_worker *worker)
+{
+    worker->has_budget = true;
+}
+
+bool assignment_result_grow(struct pawl_task *task, size_t bytes)
+{
+    return task == NULL || !task->worker->has_budget ||
+           budget_result_grow(&task->worker->budget, &task->budget, bytes);
+}

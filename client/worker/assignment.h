@@ -33,6 +33,12 @@ enum pawl_error assignment_return(struct pawl_task *task);
 /* States that the worker's handlers return a result only for complete work, even after they have
  * seen a revocation. Such a result then stays evidence. Call it before the worker starts. */
 void assignments_trust_results(struct pawl_worker *worker);
+/* Makes steps with large values wait for memory (budget.h). Call it before the worker starts. */
+void assignments_bound_memory(struct pawl_worker *worker);
+/* Returns false if the handler must wait before it holds `bytes` of its result. It then asks again
+ * after ASSIGNMENT_MEMORY_POLL_MS. `task` may be NULL. */
+bool assignment_result_grow(struct pawl_task *task, size_t bytes);
+enum { ASSIGNMENT_MEMORY_POLL_MS = 10 };
 /* Stops or resumes the assignments for the handler that was added as number `index`, from 0. Call
  * this on the thread that starts and stops the worker. */
 void assignments_pause(struct pawl_worker *worker, size_t index, bool is_paused);

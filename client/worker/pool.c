@@ -161,6 +161,12 @@ static void input_fetched(struct pawl *pawl, void *user, struct pawl_answer *out
         task_fail_unfetched(task, outcome);
 }
 
+static bool fetch_may_begin(void *user)
+{
+    struct pawl_task *task = user;
+    return budget_input_may_begin(&task->worker->budget, &task->budget);
+}
+
 static void fetch_release(void *task)
 {
     task_release(task);
@@ -174,9 +180,12 @@ static void task_fetch(struct pawl *pawl, struct pawl_worker *worker, struct paw
                                             .fence = task->handout.fence};
     const struct download_order order = {.restoration = &restoration,
                                          .is_unwanted = &task->is_ended,
+                                         .may_begin = fetch_may_begin,
                                          .done = input_fetched,
                                          .release = fetch_release,
                                          .user = task};
+    if (worker->has_budget)
+        budget_input_queue(&worker->budget, &task->budget, value_whole_size(task->handout.input));
     task_hold(task);
     const bool is_started = download_start(pawl, &order) != NULL;
     if (!is_started)

@@ -116,6 +116,8 @@ void task_release(struct pawl_task *task)
     buffer_done(&task->report.body);
     parcel_done(&task->report.parcel);
     free(atomic_load(&task->refusal));
+    if (task->worker->has_budget)
+        budget_release(&task->worker->budget, &task->budget);
     worker_release(task->worker);
     free(task);
 }

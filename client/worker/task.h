@@ -37,6 +37,7 @@ struct pawl_task {
     const char *type, *namespace_name, *workflow_id, *idempotency_key;
     bool is_fetching;       /* it is in that list; under the worker's mutex */
     struct buffer restored; /* the input, if it has had large members */
+    struct budget_part budget;
     struct buffer input_json;
     struct buffer checkpoint_json;
     struct buffer warning, doubt; /* for its report, like the next */

@@ -28,6 +28,7 @@ static void worker_destroy(struct pawl_worker *worker)
     pthread_cond_destroy(&worker->work);
     pthread_cond_destroy(&worker->idle);
     pthread_mutex_destroy(&worker->mutex);
+    budget_done(&worker->budget);
     free(worker);
 }
 
@@ -77,6 +78,7 @@ static void worker_init(struct pawl_worker *worker, struct pawl *pawl,
     pthread_cond_init(&worker->work, &monotonic);
     pthread_cond_init(&worker->idle, &monotonic);
     pthread_condattr_destroy(&monotonic);
+    budget_init(&worker->budget);
     worker->pawl = pawl;
     atomic_init(&worker->reference_count, 1);
     worker->concurrency = options->concurrency != 0 ? options->concurrency : CONCURRENCY_DEFAULT;

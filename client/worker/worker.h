@@ -10,6 +10,7 @@
 
 #include "client/lib/handle.h"
 #include "client/worker/assignment.h"
+#include "client/worker/budget.h"
 #include "client/worker/status.h"
 #include "proto/base/list.h"
 
@@ -69,6 +70,7 @@ struct pawl_worker {
         _Atomic int32_t extra_credit;       /* added to `concurrency`; can be negative */
         bool is_offer_stale;                /* only assignments_review uses it */
     } shares;
+    struct budget budget;
 
     /* Only the loop's thread uses this. */
     struct {
@@ -86,6 +88,7 @@ struct pawl_worker {
     pthread_t *threads;
     size_t thread_count, started_count;
     bool is_inline, is_in_loop;
+    bool has_budget;          /* see assignments_bound_memory */
     bool has_trusted_results; /* see assignments_trust_results */
     pawl_acknowledged acknowledged;
     void *acknowledged_user;

@@ -479,6 +479,7 @@ static enum pawl_error execute(struct process *process, struct buffer *output)
                               .input = text_of(call, input),
                               .file = process->file,
                               .output_bytes_max = UNREDUCED_BYTES_MAX,
+                              .task = call->task,
                               .errors_bytes_kept = VALUE_BYTES_MAX,
                               .keeps_errors = true,
                               .ending = &call->running.ending};

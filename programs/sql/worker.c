@@ -123,6 +123,7 @@ enum pawl_task_state step_handle(struct pawl_task *task, void *user)
     struct running running;
     struct transaction transaction = {.pool = &database->pool,
                                       .store = service->store,
+                                      .task = task,
                                       .output_filter = bytes_string(assignment_output_filter(task)),
                                       .is_compensation = assignment_is_compensation(task),
                                       .namespace = pawl_task_namespace(task),

@@ -15,6 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "client/worker/assignment.h"
 #include "proto/base/limits.h"
 #include "runtime/log.h"
 #include "runtime/log_writer.h"
@@ -266,6 +267,10 @@ static enum pawl_error talk(struct program *program, pid_t pid, struct pipes *pi
             if (program->confinement->is_full(program->confinement))
                 return PAWL_E_DISK_FULL;
             pause_ms = pause_ms >= 0 && pause_ms < SPACE_CHECK_MS ? pause_ms : SPACE_CHECK_MS;
+        }
+        if (!has_ended && !assignment_result_grow(program->task, program->output.size)) {
+            pollers[0].fd = -1; /* the program blocks once its pipe is full */
+            pause_ms = ASSIGNMENT_MEMORY_POLL_MS;
         }
         if (poll(pollers, has_ended ? 2 : 5, pause_ms) < 0 && errno != EINTR)
             return PAWL_E_IO;

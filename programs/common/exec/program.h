@@ -14,6 +14,8 @@
 
 enum { LATE_OUTPUT_MS = 250, ERRORS_BYTES_KEPT = 8192 };
 
+struct pawl_task;
+
 /* Where a program runs, and how much it can write. */
 struct confinement {
     const char *directory;
@@ -31,6 +33,7 @@ struct program {
     void (*written)(void *user, struct bytes chunk);
     void *user;
     size_t output_bytes_max;
+    struct pawl_task *task;   /* the step whose memory budget the output waits for; may be NULL */
     size_t errors_bytes_kept; /* 0: ERRORS_BYTES_KEPT */
     bool keeps_errors;        /* to itself; else our own standard error has them, too */
     struct ending *ending;    /* open; NULL: it takes as long as it likes */

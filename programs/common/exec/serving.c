@@ -204,6 +204,7 @@ static enum pawl_error worker_make(struct server *server, struct pawl_worker **w
         return PAWL_E_NO_MEMORY;
     /* These handlers know whether a request, a transaction or a program has finished. */
     assignments_trust_results(*worker_out);
+    assignments_bound_memory(*worker_out);
     pawl_worker_on_withdrawn(*worker_out, running_withdraw, serving->running);
     pawl_worker_on_lease_lost(*worker_out, serving_log_lost_lease, NULL);
     pawl_worker_on_refused(*worker_out, worker_refused, server);

@@ -68,6 +68,7 @@ enum pawl_error step_program_execute(struct running_list *list, struct pawl_task
     if (!running_begin(list, &running, task))
         return diag_fail(diag, PAWL_E_IO, "no file descriptor is left");
     program->ending = &running.ending;
+    program->task = task;
     const enum pawl_error error = program_execute(program, diag);
     running_end(list, &running);
     program->ending = NULL;

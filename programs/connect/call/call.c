@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "client/worker/assignment.h"
 #include "programs/connect/call/values.h"
@@ -92,4 +93,12 @@ bool call_is_cancelled(struct call *call)
 {
     return ending_left_ms(&call->running.ending) == 0 ||
            (call->task != NULL && pawl_task_is_withdrawn(call->task));
+}
+
+bool call_await_memory(struct call *call, size_t bytes)
+{
+    for (; !assignment_result_grow(call->task, bytes); usleep(ASSIGNMENT_MEMORY_POLL_MS * 1000))
+        if (call_is_cancelled(call))
+            return false;
+    return true;
 }

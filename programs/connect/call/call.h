@@ -111,6 +111,8 @@ const char *call_quote(struct call *call, struct bytes text);
 bool call_has_secret_in(const struct call *call, struct bytes text);
 /* Returns true if nothing waits for the step any more, or if this worker has to stop. */
 bool call_is_cancelled(struct call *call);
+/* Waits until the step may hold that much of a result. Returns false if it is cancelled first. */
+bool call_await_memory(struct call *call, size_t bytes);
 /* Returns true if the definition says that the step has an effect, even if it looks like a read. */
 bool call_declares_effect(const struct call *call);
 /* Returns true if the step must not be sent again once it may have had an effect. */

@@ -173,6 +173,8 @@ enum pawl_error file_read_run(struct call *call, struct buffer *output)
         return call_refuse(call, "validation",
                            "%s is larger than %d MiB; read it with pawl.file.rows or a script",
                            upload->file.name, DOCUMENT_BYTES_MAX >> 20);
+    if (!call_await_memory(call, upload->file.size))
+        return PAWL_E_CANCELLED;
     if (upload->file.size <= UNLOCKED_BYTES_MAX)
         return document_load(call, upload, output);
 

@@ -56,7 +56,8 @@ struct exchange {
     char blocked[64];    /* an address that it may not go to */
     bool has_reached;    /* ... but to another one of the same host */
     bool is_too_large;
-    bool has_enough; /* see request->is_enough */
+    bool is_cancelled; /* while its body waited for memory */
+    bool has_enough;   /* see request->is_enough */
     char trouble[CURL_ERROR_SIZE];
 };
 
@@ -191,6 +192,12 @@ static bool decoded_take(void *user, struct bytes chunk)
                       exchange->body.size < DOWNLOAD_BYTES_KEPT ? chunk.size : 0);
         return download_write(request->download, &exchange->answer, chunk);
     }
+
+    /* A document is exempt, because other steps wait for its lock with the memory they have. */
+    exchange->is_cancelled =
+        request->response_bytes_max == 0 && !call_await_memory(exchange->call, exchange->body.size);
+    if (exchange->is_cancelled)
+        return false;
 
     if (request->chunk_take == NULL ||
         !request->chunk_take(request->user_data, &exchange->answer, chunk))
@@ -487,7 +494,7 @@ static enum pawl_error attend(struct exchange *exchange, struct client *client, 
     }
     const struct CURLMsg *message = curl_multi_info_read(client->many, &left);
     *code_out = message != NULL ? message->data.result : CURLE_OUT_OF_MEMORY;
-    return PAWL_OK;
+    return exchange->is_cancelled ? PAWL_E_CANCELLED : PAWL_OK;
 }
 
 static bool is_blocked(const struct exchange *exchange)

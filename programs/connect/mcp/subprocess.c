@@ -106,7 +106,8 @@ static enum pawl_error streams_pump(struct subprocess *server, const struct rpc 
         [CANCELLED] = {.fd = call->running.ending.fd, .events = POLLIN}};
     const uint64_t now_ms = ending_now_ms();
     uint64_t wait_ms = ending_left_ms(&call->running.ending);
-    if (wait_ms == 0 || pawl_task_is_withdrawn(call->task))
+    if (wait_ms == 0 || pawl_task_is_withdrawn(call->task) ||
+        !call_await_memory(call, server->output.size))
         return PAWL_E_CANCELLED;
     if (now_ms >= session->deadline_ms)
         return rpc_lost(session, rpc, "did not respond in time");

@@ -116,6 +116,8 @@ static bool chunk_take(void *user, const struct answer *answer, struct bytes chu
     if (relay->state == RELAY_UNUSED)
         relay->state = RELAY_OPEN;
 
+    /* The exchange notices a cancellation itself. */
+    (void)call_await_memory(relay->call, relay->pending.size + relay->deltas.size);
     buffer_append(&relay->pending, chunk.data, chunk.size);
     while (is_reading(relay) &&
            event_stream_next(&relay->events, buffer_bytes(&relay->pending), &data))

@@ -1,4 +1,5 @@
 #include "programs/sql/steps/transaction.h"
+#include "client/worker/assignment.h"
 
 #include <sodium.h>
 
@@ -308,6 +309,17 @@ static bool should_restart(const struct transaction *transaction, uint64_t since
            (kind == FAILURE_CONFLICT || (kind == FAILURE_CONNECTION && since_ms < RECONNECT_MS));
 }
 
+/* Rows cannot wait while their transaction holds locks. A finished result waits with its
+ * connection instead, so that the pool bounds the results that are outside the budget. */
+static void memory_await(const struct transaction *transaction, const struct buffer *result)
+{
+    const struct watch *watch = &transaction->watch;
+
+    while (!assignment_result_grow(transaction->task, result->size) &&
+           (watch->is_cancelled == NULL || !watch->is_cancelled(watch->user)))
+        pause_ms(ASSIGNMENT_MEMORY_POLL_MS);
+}
+
 enum step_outcome transaction_run(struct transaction *transaction, struct buffer *result)
 {
     struct pool *pool = transaction->pool;
@@ -322,6 +334,8 @@ enum step_outcome transaction_run(struct transaction *transaction, struct buffer
         if (transaction->connection != NULL) {
             outcome = attempt_run(transaction, result);
             arena_done(&transaction->records);
+            if (outcome != OUTCOME_FAILED)
+                memory_await(transaction, result);
             pool_return(pool, transaction->connection);
         }
         if (outcome != OUTCOME_FAILED)

@@ -29,9 +29,12 @@ enum step_outcome {
     OUTCOME_COUNT,
 };
 
+struct pawl_task;
+
 struct transaction {
     struct pool *pool;
     struct file_store *store;
+    struct pawl_task *task;     /* whose memory budget the result waits for; may be NULL */
     struct bytes output_filter; /* reduces a result that is too large; empty: none */
     const char *namespace, *key;
     uint64_t digest;           /* of the arguments that determine the effect */

@@ -4,6 +4,7 @@ import time
 
 import pytest
 from databases import DIALECTS, SqlService, server_start, sql_task
+from large import digest
 from named_services import serve
 from stored_files import StoredFiles
 
@@ -176,3 +177,15 @@ def case_a_sensitive_step_records_only_its_output(test, dialect):
     assert "needs an 'output.as'" in outcome('delete from cards', '$input')['detail']
     assert len(server.query('select * from cards')) == 1
     assert 'VISA' not in service.program.log()
+
+
+@pytest.mark.slow
+def case_results_beyond_the_memory_budget_all_arrive(test, dialect):
+    server, service, _ = start(test, dialect)
+    query = f"select repeat('x', 1000000) as text from {server.numbers(40)}"
+    workflows = [service.begin(sql_task(query, readOnly=True)) for _ in range(5)]
+    assert service.result(sql_task('select * from items', readOnly=True))['results'][0]['rows']
+
+    for workflow in workflows:
+        rows = service.outcome(workflow).json['results'][0]['rows']
+        assert digest(rows) == digest([{'text': 'x' * 1_000_000}] * 40)

@@ -8,12 +8,13 @@ from stub import Stub
 class Shop:
     """A cluster of one node, a web server and a connector for it."""
 
-    def __init__(self, test, answers, *options, environment=None, types=('http',), nodes=1):
+    def __init__(self, test, answers, *options, environment=None, types=('http',), nodes=1,
+                 is_formed=False):
         self.test, self.stub, self.count = test, Stub(answers), 0
         if test.shared_servers:
             assert nodes == 1
             test.use_node()
-        else:
+        elif not is_formed:
             self.cluster = test.cluster(nodes, **SHIPPED).form()
         self.environment = {**test.environment, **(environment or {})}
         self.options, self.types = options or ('--allow', 'private'), types
