@@ -34,6 +34,9 @@ target_link_libraries(starts PRIVATE bench_load)
 add_executable(pauses load/pauses.c)
 target_link_libraries(pauses PRIVATE bench_load)
 
+add_executable(large_values load/large_values.c)
+target_link_libraries(large_values PRIVATE bench_load)
+
 add_executable(backlog load/backlog.c load/fill.c)
 target_link_libraries(backlog PRIVATE bench_load)
 

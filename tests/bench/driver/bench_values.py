@@ -1,7 +1,10 @@
 """Measure large values: their cost per byte in each SDK, and their effect on small workflows.
 
 An order passes the three steps of the function `steps`, and each step changes only a small member.
-Every order has other lines, so no workflow finds its chunks stored."""
+Every order has other lines, so no workflow finds its chunks stored.
+
+The part `store` fills three nodes with random chunks, and measures a new node, a backup and a
+restore. It needs three times its size in TMPDIR."""
 
 import argparse
 import concurrent.futures
@@ -23,12 +26,13 @@ from harness import (
     run,
 )
 from options import add_json, add_number, add_shared
+from value_store import DEFAULT_GB, choose_gigabytes, describe_store, measure_store
 
 BASE_BYTES, BASE_COUNT = 500_000, 10
 LINE_BYTES = 95
 BYTE_RATIO_MAX, P99_RATIO_MAX, MEMORY_MB_MAX = 1.5, 3, 128
 JAVA_HEAP = '2g'
-PARTS = ('sdks', 'beside')
+PARTS = ('sdks', 'beside', 'store')
 
 
 def order(size: int) -> str:
@@ -103,7 +107,11 @@ def describe(figures: Figures) -> str:
         rows += [row('small runs', text, ratio, P99_RATIO_MAX),
                  row('nodes', f'{added_mb:.0f} MB more', added_mb, MEMORY_MB_MAX),
                  row('nodes', f'{beside["elections"]} elections', beside['elections'], 0)]
-    return table(rows)
+
+    texts = [table(rows)] if rows else []
+    if figures['store']:
+        texts.append(describe_store(figures['store']))
+    return '\n\n'.join(texts)
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
@@ -111,16 +119,22 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add_shared(parser, seconds=20)
     add_number(parser, 'megabytes', 50, 'size of a large order as JSON')
     add_number(parser, 'runs', 3, 'large orders for each SDK')
+    add_number(parser, 'gigabytes', None,
+               f'chunks in the store (default: {DEFAULT_GB}, or as many as fit)')
     parser.add_argument('--only', choices=PARTS, help='measure only this part')
     add_json(parser)
 
 
 def main(options: argparse.Namespace) -> None:
-    build('programs', 'http_load', 'documents')
-    run(ROOT / 'scripts' / 'build-typescript')
-    run(ROOT / 'scripts' / 'build-sdks')
+    parts = [options.only] if options.only else PARTS
+    gigabytes = choose_gigabytes(options.gigabytes) if 'store' in parts else None
+    build('programs', 'http_load', 'documents', 'large_values', 'pauses')
+    if options.only != 'store':
+        run(ROOT / 'scripts' / 'build-typescript')
+        run(ROOT / 'scripts' / 'build-sdks')
 
-    languages = [] if options.only == 'beside' else options.languages or list(bench_code.WORKERS)
+    languages = options.languages or list(bench_code.WORKERS) if 'sdks' in parts else []
     figures = {'sdks': {language: measure_sdk(options, language) for language in languages},
-               'beside': None if options.only == 'sdks' else measure_beside(options)}
+               'beside': measure_beside(options) if 'beside' in parts else None,
+               'store': measure_store(gigabytes) if gigabytes else None}
     print(json.dumps(figures) if options.json else describe(figures))

@@ -16,7 +16,7 @@ from typing import Any
 
 from calm_disk import await_calm_disk
 from figures import Figures
-from harness import NAMESPACE, PAWL, PROGRAMS, BenchError, free_ports
+from harness import NAMESPACE, PAWL, PROGRAMS, BenchError, Cluster, free_ports
 from memory_cap import MemoryGroup, memory_group
 from served import LOOPBACK, Machine, Placement, ServedCluster, served_cluster
 
@@ -74,6 +74,26 @@ def evict_from_cache(directory: Path) -> None:
             os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 
 
+def longest_pause_ms(cluster: Cluster, action: Callable[[], object]) -> float:
+    """Returns the longest wait of a client during the action."""
+    with subprocess.Popen(
+        [PROGRAMS / 'pauses', 'empty'],
+        env=cluster.environment,
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        text=True,
+    ) as client:
+        try:
+            if client.stdout is not None and client.stdout.readline():
+                action()
+            output, _ = client.communicate()
+        finally:
+            client.kill()
+    if client.returncode != 0:
+        raise BenchError("a client's start failed")
+    return float(output)
+
+
 @dataclass(frozen=True)
 class Store:
     cluster: ServedCluster
@@ -124,25 +144,6 @@ class Store:
             return status.get('failureTolerance') == 1 and bool(status.get('restartNext'))
 
         wait_for('a failure tolerance of 1', may_restart)
-
-    def longest_pause_ms(self, action: Callable[[], object]) -> float:
-        """Returns the longest wait of a client during the action."""
-        with subprocess.Popen(
-            [PROGRAMS / 'pauses', 'empty'],
-            env=self.cluster.environment,
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            text=True,
-        ) as client:
-            try:
-                if client.stdout is not None and client.stdout.readline():
-                    action()
-                output, _ = client.communicate()
-            finally:
-                client.kill()
-        if client.returncode != 0:
-            raise BenchError("a client's start failed")
-        return float(output)
 
     def measure_import(self, count: int) -> Figures:
         self.cluster.deploy('imported', IMPORTED)
@@ -196,7 +197,7 @@ class Store:
 
         directory.mkdir()
         try:
-            pause_ms = self.longest_pause_ms(lambda: seconds.append(timed(create)))
+            pause_ms = longest_pause_ms(self.cluster, lambda: seconds.append(timed(create)))
             words = ('--data', directory / 'node', '--peer', peer, '--client', client)
             restore_s = timed(partial(restore, *words))
         finally:
@@ -221,15 +222,15 @@ class Store:
     def reboot_pause_ms(self, machine: Machine) -> float:
         """Leaves out the eviction, which on a real cluster would not touch the other machines."""
         store_gb = self.used_mb() / 1000
-        stop_ms = self.longest_pause_ms(machine.stop)
+        stop_ms = longest_pause_ms(self.cluster, machine.stop)
 
         evict_from_cache(machine.data)
         await_calm_disk(self.cluster.directory, store_gb)
-        return max(stop_ms, self.longest_pause_ms(partial(self.rejoin, machine)))
+        return max(stop_ms, longest_pause_ms(self.cluster, partial(self.rejoin, machine)))
 
     def measure_restart(self) -> Figures:
         self.await_tolerance()
-        transfer_ms = self.longest_pause_ms(self.transfer)
+        transfer_ms = longest_pause_ms(self.cluster, self.transfer)
 
         leader = self.status().get('leader')
         machines = sorted(self.cluster.machines, key=lambda each: each.data.name == leader)

@@ -185,6 +185,12 @@ def test_large_checks_the_free_space_before_anything_is_built():
     assert 'GB free; set TMPDIR, or lower --large' in result.stderr
 
 
+def test_values_checks_the_free_space_before_anything_is_built():
+    result = bench('values', '--gigabytes', str(10**9), PAWL_BUILD='/nonexistent')
+    assert (result.returncode, result.stdout) == (1, '')
+    assert 'GB free; set TMPDIR, or lower --gigabytes' in result.stderr
+
+
 def test_large_reports_a_failed_store_and_an_omitted_part():
     figures = {'steps': {'small': {'steps_per_s': 2000}, 'large': {'steps_per_s': 1500}},
                'restart': {'small': {'pause_ms': 30, 'transfer_pause_ms': 20}},
