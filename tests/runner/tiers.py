@@ -59,7 +59,7 @@ JOBS = {job.name: job for job in (
     Job('linters', Lane.COMPUTING, 'nice scripts/lint'),
     _build('build-dev', 'dev'),
     _build('build-release', 'release programs budget steps'),
-    _build('build-tsan', 'tsan demo client_live_cases threaded_tests'),
+    _build('build-tsan', 'tsan demo client_live_cases client_large_service threaded_tests'),
     _build('build-search', 'search searches'),
     Job('sdk-unit', Lane.COMPUTING, 'scripts/build-sdks --test', ('build-sim', 'build-typescript')),
     Job('sdk-libraries', Lane.SERIAL, 'scripts/build-sdks --libraries',
