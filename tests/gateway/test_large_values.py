@@ -108,6 +108,46 @@ def test_readers_get_summaries_and_a_download(api):
     api.skipRunTask({'output': shown['output']}, run=waiting, status=400)
 
 
+def test_each_read_of_a_large_value_is_logged(test):
+    cluster = test.cluster(1)
+    [node] = cluster.nodes
+    node.more += ['--log-reads', '--log-format=json']
+    cluster.form()
+    api, value = Api(Gateway(test).start()), {'rows': rows(3)}
+    api.deploy(PASS)
+    run = api.start('pass', 'a', value)
+    [summary] = summaries(api.getRun(run=run)['output'])
+    downloader, waiter, observer = (token_of(test, name, can, 'shop') for name, can in (
+        ('downloader', 'read'), ('waiter', 'read'), ('observer', 'observe')))
+
+    api.getLargeValue(run=run, valueId=summary['id'], token=observer, status=403)
+    assert summary['id'] not in json.dumps(api.getRun(run=run, token=observer))
+    downloaded = api.getLargeValue(run=run, valueId=summary['id'], token=downloader)
+    assert digest(downloaded) == digest(value['rows'])
+    assert digest(api.getRunResult(run=run, token=waiter)['output']) == digest(value)
+
+    node.stop()
+    records = [json.loads(line) for line in node.log().splitlines() if '"payloads read"' in line]
+    assert {(at['credential'], at['operation'], at['run']) for at in records
+            if at['credential'] in ('downloader', 'waiter', 'observer')} == {
+        ('downloader', 'value', run), ('waiter', 'result', run), ('waiter', 'value', run)}
+
+
+def test_a_retry_gets_the_whole_input_and_a_settled_step_a_whole_result(api):
+    given, result = rows(1.5, seed=1), rows(1.5, seed=2)
+    run = api.start('sort', 'a', {'data': {'team': 'red', 'rows': given}})
+    worker = LargeWorker(api, 'rows.sort')
+    for effect in ('none', 'unknown'):
+        step = worker.take()
+        assert digest(worker.fetch(step)['input']['rows']) == digest(given)
+        worker.report(step, error={'detail': 'no luck', 'retryable': False, 'effect': effect})
+        if effect == 'none':
+            api.retryRun({}, run=run)
+
+    api.settleRunStep({'effect': 'done', 'output': result}, run=run)
+    assert digest(api.getRunResult(run=run, headers=WAIT)['output']) == digest(result)
+
+
 def test_a_repeated_start_is_recognised(api):
     def start(value, **options):
         return api.startWorkflow({'definition': 'pass', 'input': value},
@@ -176,6 +216,39 @@ def test_a_function_has_large_inputs_arguments_and_results(api):
             'events': [{'input': 'result', 'id': 1}, {'command': 'return', 'value': crowded}]}
     assert worker.report_all([(step, {'output': result, 'turn': turn})])[0]['turn'] == 'accepted'
     assert digest(api.getWorkflowResult(workflowId='a', headers=WAIT)['output']) == digest(crowded)
+
+
+@pytest.mark.parametrize('size', [2 * MIB, pytest.param(60 * MIB, marks=pytest.mark.slow)])
+def test_the_turns_of_a_function_come_in_pages_that_can_be_restored(api, size):
+    """At the larger size, one turn exceeds a value, and all exceed what an answer can have."""
+    api.deploy(definition('code', {'f': {'call': 'pawl.code', 'with': {'defaults': 'safe'}}}))
+    api.start('code', 'a')
+    turner, worker = LargeWorker(api, 'code:1.0.0'), LargeWorker(api, 'work')
+    sent, event, head = [], {'input': 'start'}, {'rules': 2}
+
+    def new_value():
+        value = str(len(sent)) * size
+        sent.append(digest(value))
+        return value
+
+    for number in (1, 2, 3):
+        step = turner.take()
+        work = {'command': 'step', 'id': number, 'name': 'work', 'type': 'work',
+                'arguments': new_value()}
+        turn = {'number': number, 'events': [event, work], **head}
+        assert turner.report_all([(step, {'turn': turn})])[0]['turn'] == 'accepted'
+        assert worker.report(worker.take(), output=new_value()) == 'OK'
+        event, head = {'input': 'result', 'id': number}, {'previous': step['fence']}
+
+    step, read = turner.take(), []
+    held = {key: step[key] for key in ('fence', 'run', 'step')} | {'rules': 2}
+    for after in range(3):
+        page = api.readTurns(held | {'after': after}, workerId=turner.id)
+        assert (page['count'], len(page['turns'])) == (3, 1)
+        given, command = page['turns'][0]['events']
+        read += [digest(given['value']), digest(command['arguments'])]
+    read.append(digest(turner.fetch(step)['input']['inputs'][0]['value']))
+    assert read[1:] == sent
 
 
 def test_one_unreadable_output_leaves_a_large_one_alone(api):

@@ -97,6 +97,27 @@ def test_calls(sdk):
         assert (error.code, error.outcome) == (code, 'none')
 
 
+@pytest.mark.shared
+def test_a_deletion_takes_the_children_only_on_request(sdk):
+    client = sdk.client()
+    client.deploy_task('leaf', set={'done': True})
+    client.deploy_task('parent', run={
+        'workflow': {'namespace': client.namespace, 'name': 'leaf', 'version': '1.0.0'}})
+    for definition in ('parent', 'leaf'):
+        client.start(definition, definition)
+        client.result(definition)
+
+    def remaining():
+        return client.call('search', query='status = completed', pageSize=10)
+
+    assert client.error('delete', workflowId='parent').code == 'CONFLICT'
+    assert len(remaining()) == 3
+    client.call('delete', workflowId='parent', children=True)
+    wait_until('the child to be deleted', lambda: remaining() == ['leaf'])
+    client.call('delete', workflowId='leaf')
+    assert remaining() == []
+
+
 def test_paging_and_the_feed(test, sdk):
     proxy = Proxy(test, [sdk.environment['PAWL_URL']])
     client = sdk.client(PAWL_URL=proxy.url)

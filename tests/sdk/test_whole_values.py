@@ -61,6 +61,38 @@ def test_a_function_passes_whole_values_on_and_replays_them(sdk, size):
 
 
 @pytest.mark.shared
+def test_a_replay_notices_a_change_inside_large_arguments(sdk):
+    client, first = sdk.client(), sdk.worker(DRIVER_RELAY='1')
+    sent, other = rows(1.2), rows(1.2)
+    other[-2]['id'] += 1
+    wait_until('the deployment', lambda: client.call('request', method='GET',
+                                                     path='definitions')['definitions'])
+
+    client.start('relay', 'relay', {'rows': sent, 'other': other, 'isLast': False})
+    wait_until('the wait for the signal', lambda: [
+        wait for wait in client.call('why', workflowId='relay')['waits']
+        if wait['reason'] == 'event'])
+    first.terminate()
+    assert first.wait() == 0
+
+    changed = sdk.worker(DRIVER_RELAY='changed')
+    client.call('signal', workflowId='relay', type='go', dataJson='null')
+    incidents = wait_until('the incident', lambda: client.call('request', method='GET',
+                                                               path='incidents')['causes'])
+    assert 'arguments' in json.dumps(incidents) and len(json.dumps(incidents)) < 10_000
+    changed.terminate()
+    assert changed.wait() == 0
+
+    sdk.worker(DRIVER_RELAY='1')
+    client.call('retry', workflowId='relay')
+    wait_until('the continuation to finish',
+               lambda: 'output' in (shown := client.call('show', workflowId='relay'))
+               and shown['input']['isLast'])
+    assert digest(client.result('relay')) == digest(sent)
+    assert len(sdk.begins('relay')) == 1
+
+
+@pytest.mark.shared
 def test_a_step_whose_input_has_not_arrived_has_not_started(test, sdk):
     client = sdk.client()
     proxy = Proxy(test, [sdk.environment['PAWL_URL']], script('input', then='silence'))

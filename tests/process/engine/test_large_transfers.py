@@ -2,6 +2,7 @@
 import contextlib
 import json
 import os
+import resource
 import socket
 import time
 from pathlib import Path
@@ -11,7 +12,7 @@ from cluster import SHIPPED, free_ports, wait_until
 from contract import Api
 from failpoints import Failpoints
 from gateway import Gateway
-from large import LargeWorker, definition, digest, rows
+from large import MIB, LargeWorker, definition, digest, rows
 from relay import Relay
 
 VALUE = {'rows': rows(2)}
@@ -71,6 +72,7 @@ def open_shop(test, count=1, worker_lease='10m'):
     return cluster
 
 
+@pytest.mark.tsan
 @pytest.mark.parametrize('mode', ['threads', 'inline'])
 def test_a_c_program_sees_whole_values(test, mode):
     open_shop(test)
@@ -141,6 +143,30 @@ def test_a_step_that_ends_during_its_fetch_never_starts(test):
 
     assert Caller(test, 'b').result() == digest(SWAPPED)
     assert worker.attempts() == ['started 1']
+
+
+@pytest.mark.unsanitized
+def test_a_step_whose_input_cannot_be_fetched_fails_without_an_effect(test):
+    open_shop(test)
+    starved = Service(test, 'starved', 'threads')
+    assert Caller(test, 'small', value={'rows': [1]}).result() == digest({'rows': [1]})
+    status = Path(f'/proc/{starved.program.pid}/status').read_text()
+    limit = int(status.partition('VmData:')[2].split()[0]) * 1024 + 20 * MIB
+    resource.prlimit(starved.program.pid, resource.RLIMIT_DATA, (limit, limit))
+
+    def failures():
+        shown = test.pawl('-o', 'json', 'wf', 'history', 'a', namespace='shop')
+        return shown.code == 0 and [at for at in shown.json['events']
+                                    if at['event'] == 'step-failed']
+    caller = Caller(test, 'a', 'once', {'rows': 'a' * 30 * MIB})
+    failure = wait_until('the failure', failures)[0]
+    assert failure['effect'] == 'none' and 'cannot fetch the input' in json.dumps(failure)
+    starved.program.terminate()
+    assert starved.program.wait() == 0
+    assert starved.attempts() == ['started 1']  # the small one
+
+    Service(test, 'worker', 'threads')
+    assert caller.result() == digest({'rows': 'b' * 30 * MIB})
 
 
 def delete_with_chunks(test, workflow):

@@ -143,6 +143,11 @@ func execute(ctx context.Context, client *pawl.Client, c command) (any, error) {
 		return workflow.Cancel(ctx, api.ControlRequest{})
 	case "terminate":
 		return workflow.Terminate(ctx, api.ControlRequest{})
+	case "delete":
+		if c.Children {
+			return nil, workflow.DeleteWithChildren(ctx)
+		}
+		return nil, workflow.Delete(ctx)
 	case "pause":
 		return workflow.Pause(ctx, api.ControlRequest{})
 	case "resume":

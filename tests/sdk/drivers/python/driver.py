@@ -163,11 +163,14 @@ def add_copies(worker, begin, write):
                 time.sleep(0.2)
 
 
+RELAYED = 'other' if os.environ.get('DRIVER_RELAY') == 'changed' else 'rows'
+
+
 @pawl.function('relay', '1.0.0')
 async def relay(ctx, input):
     if input['isLast']:
         return await ctx.step('copy', lambda: input['rows'])
-    rows = await pawl.step('echo')(input['rows'])
+    rows = await pawl.step('echo')(input[RELAYED])
     await pawl.signal('go')()
     rows = await pawl.child('relay')({'rows': rows, 'isLast': True})
     ctx.continue_with({'rows': rows, 'isLast': True})
@@ -341,6 +344,8 @@ async def execute(client, command):
         return {'reply': await call(workflow.signal_and_wait, command['type'], value)}
     if op == 'signal':
         return await call(workflow.signal, command['type'], value)
+    if op == 'delete':
+        return await call(workflow.delete, children=command.get('children', False))
     if op == 'settle':
         return await call(workflow.settle, 'none', key=command['key'])
     return await call(getattr(workflow, op))

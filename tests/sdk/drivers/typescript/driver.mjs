@@ -14,9 +14,10 @@ const { DRIVER_HEADERS = '{}', DRIVER_TOKEN_FROM, DRIVER_STATES } = process.env;
 const connection = { headers: JSON.parse(DRIVER_HEADERS) };
 if (DRIVER_TOKEN_FROM) connection.token = async () => readFileSync(DRIVER_TOKEN_FROM, 'utf8');
 
+const relayed = process.env.DRIVER_RELAY === 'changed' ? 'other' : 'rows';
 const relay = pawl.workflow('relay', '1.0.0', async (ctx, input) => {
   if (input.isLast) return ctx.step('copy', () => input.rows);
-  const echoed = await pawl.step('echo')(input.rows);
+  const echoed = await pawl.step('echo')(input[relayed]);
   await pawl.signal('go')();
   const rows = await pawl.child('relay')({ rows: echoed, isLast: true });
   return ctx.continueWith({ rows, isLast: true });
@@ -222,6 +223,8 @@ async function execute(client, command) {
       const options = { type: command.type, retryable: false, effect: 'none', data: 'data' };
       return client.failStep(command.key, new pawl.StepError(command.detail, options));
     }
+    case 'delete':
+      return client.workflow(id).delete({ children: command.children });
     case 'settle':
       return client.workflow(id).settle({ effect: 'none', key: command.key });
     case 'request':

@@ -173,6 +173,14 @@ public final class Driver {
       case "upload", "download" -> transfer(client, text);
       case "cancel" -> workflow.cancel();
       case "terminate" -> workflow.terminate();
+      case "delete" -> {
+        if (command.has("children")) {
+          workflow.deleteWithChildren();
+        } else {
+          workflow.delete();
+        }
+        yield null;
+      }
       case "pause" -> workflow.pause();
       case "resume" -> workflow.resume();
       case "retry" -> workflow.retry();

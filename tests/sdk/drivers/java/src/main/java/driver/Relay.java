@@ -10,11 +10,12 @@ import tools.jackson.databind.JsonNode;
 
 /** The function relay, which tests/sdk/README.md describes. */
 final class Relay {
-  record Leg(JsonNode rows, boolean isLast) {}
+  record Leg(JsonNode rows, JsonNode other, boolean isLast) {}
 
   private static final StepType<JsonNode, JsonNode> ECHO = new StepType<>("echo") {};
   private static final SignalType<Object> GO = new SignalType<>("go") {};
   private static final Definition<Leg, JsonNode> CHILD = new Definition<>("relay", "1.0.0") {};
+  private static final boolean IS_CHANGED = "changed".equals(System.getenv("DRIVER_RELAY"));
 
   private Relay() {}
 
@@ -29,10 +30,10 @@ final class Relay {
       return input.rows();
     }
 
-    JsonNode echoed = ctx.start(ECHO, input.rows()).get();
+    JsonNode echoed = ctx.start(ECHO, IS_CHANGED ? input.other() : input.rows()).get();
     ctx.next(GO).get();
-    JsonNode rows = ctx.child(CHILD, new Leg(echoed, true)).get();
-    ctx.continueWith(new Leg(rows, true));
+    JsonNode rows = ctx.child(CHILD, new Leg(echoed, null, true)).get();
+    ctx.continueWith(new Leg(rows, null, true));
     return null;
   }
 }
