@@ -40,6 +40,18 @@ CHANGES: tuple[Change, ...] = (
     }),
     Change('A value of more than 1 MiB was rejected.', {
         'TestOversizedValuesAreErrors': 'failed',
+        'TestClient': 'failed',
+        'FunctionWorkerTest::aRejectedTurnKeepsTheResultThatCarriedIt': 'failed',
+        'test_client::test_a_body_beyond_the_gateways_limit_is_rejected': 'failed',
+        'test_progress::test_a_result_that_is_too_large_is_named': 'failed',
+        **{'test_conformance::test_an_input_that_is_too_large_is_named'
+           f'[{language}-{call}-{size}]': 'failed'
+           for language in ('java', 'python', 'typescript', 'go')
+           for call in ('step-work', 'continue-the continuation')
+           for size in (1_100_000, 7_000_000)},
+    }),
+    Change('A run held only 256 unconsumed signals.', {
+        'test_function_context::test_a_signal_beyond_the_mailbox_can_be_repeated': 'failed',
     }),
     Change('A function completed although it dropped work or an error.', {
         'function-endings::forEach logs one line': 'failed',
