@@ -170,11 +170,45 @@ void commands_answer(struct partition *partition, struct origin origin, enum paw
         respond(partition, origin, PAWL_E_NO_MEMORY, NULL);
 }
 
+/* It lists each kind, so that a new command does not compile without this choice. */
 static bool is_new_work(const struct command *command)
 {
-    return command->kind == CMD_START || command->kind == CMD_DEPLOY ||
-           (command->kind == CMD_PUBLISH &&
-            (!command->publish.is_for_run || command->publish.definition.size > 0));
+    switch (command->kind) {
+    case CMD_START:
+    case CMD_DEPLOY:
+        return true;
+    case CMD_PUBLISH:
+        return !command->publish.is_for_run || command->publish.definition.size > 0;
+    case CMD_STEP_REPORT:
+    case CMD_TIMER_FIRE:
+    case CMD_LEASE_LOST:
+    case CMD_DISPATCH:
+    case CMD_CLOCK_JUMP:
+    case CMD_CONTROL:
+    case CMD_FORGET:
+    case CMD_RETAIN:
+    case CMD_RETAIN_ENDED:
+    case CMD_CREDENTIAL:
+    case CMD_REVOKE:
+    case CMD_SCHEDULE:
+    case CMD_ACT:
+    case CMD_LIMIT:
+    case CMD_BATCH:
+    case CMD_BATCH_STEP:
+    case CMD_QUOTA:
+    case CMD_CENSUS:
+    case CMD_INDEX:
+    case CMD_STEP_SAVE:
+    case CMD_TURNS:
+    case CMD_UNDEPLOY:
+    case CMD_RECEIPT:
+    case CMD_FINISH:
+    case CMD_TASK:
+    case CMD_SERVE_RECORD:
+    case CMD_CHUNK_PUT:
+        break;
+    }
+    return false;
 }
 
 /* What makes the cluster hold more is refused before what lets it hold less. Only when it is
