@@ -8,8 +8,10 @@
 
 #include <cmocka.h>
 
+#include "proto/messages/peer_messages.h"
 #include "proto/text/json.h"
 #include "proto/value/handle.h"
+#include "tests/workflow/support/fork_audit.h"
 #include "workflow/expression/expression.h"
 
 struct world driven;
@@ -73,6 +75,8 @@ enum pawl_error driver_decide(struct command command)
         (command.control.act == CONTROL_FORK || command.control.act == CONTROL_MIGRATE))
         world_past(&driven, &command);
     const enum pawl_error error = world_decide(&driven, &command)->rejection;
+    if (driven.level == RELEASE_LEVEL && !driven.has_old_rows)
+        assert_true(fork_audit(&command, &driven.decision));
     if (error == PAWL_OK && !delays_timers)
         driver_advance_ms(0);
     return error;

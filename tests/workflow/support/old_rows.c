@@ -134,6 +134,7 @@ void old_rows_load(struct world *world, const char *name)
     const struct old_world old = file_read(name, &world->lasting);
     assert_true(old.rows.count > 0);
 
+    world->has_old_rows = true;
     world->now_us = old.now_us;
     world->index = old.index;
     rows_replace(world, old.rows);

@@ -38,6 +38,7 @@ struct world {
     uint64_t uncommitted_us, late_from_us, late_until_us; /* likewise; 0 from the beginning */
     bool misses_rows;                                     /* see 2; true from the beginning */
     bool is_checked_inside;                               /* see 3; true from the beginning */
+    bool has_old_rows;                                    /* see old_rows.h */
     uint32_t missed;                /* of 16 reads; while a decision is made with misses */
     struct world_handout *handouts; /* every one ever made */
     size_t handout_count, handout_capacity;
