@@ -15,6 +15,8 @@ if(NOT PAWL_SANITIZE AND CMAKE_GENERATOR STREQUAL "Ninja")
   add_test(NAME architecture_declarations
            COMMAND ${PAWL_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/declarations.py
                    ${PROJECT_SOURCE_DIR})
+  add_test(NAME architecture_recipes
+           COMMAND ${PAWL_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/recipes/main.py)
   get_directory_property(checks TESTS)
   set_tests_properties(${checks} PROPERTIES LABELS plain)
 endif()

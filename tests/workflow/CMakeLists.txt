@@ -1,6 +1,7 @@
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
-pawl_support(workflow SOURCES support/world.c support/old_rows.c support/fork_audit.c ROOMS workflow)
+pawl_support(workflow SOURCES support/world.c support/old_rows.c support/fork_audit.c
+  ROOMS workflow)
 target_link_libraries(support_workflow PRIVATE PkgConfig::ZSTD)
 pawl_support(ledger SOURCES ledger/audit.c ledger/books.c ledger/entries.c ledger/scopes.c
   ledger/steps.c ledger/calls.c ledger/debts.c ledger/effects.c
