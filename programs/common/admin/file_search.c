@@ -6,7 +6,6 @@
 
 #include "programs/common/admin/credentials.h"
 #include "proto/base/array.h"
-#include "proto/large/summary.h"
 #include "proto/text/file_id.h"
 #include "proto/value/counted.h"
 
@@ -32,8 +31,7 @@ enum pawl_error file_search_ask(struct pawl *pawl, const struct file_search *sea
     case FILE_SEARCH_HISTORY:
         return pawl_history(pawl, &target, answer_out, diag);
     case FILE_SEARCH_MEMBER:
-        return pawl_large_value(pawl, search->run, search->members[search->member_count - 1],
-                                answer_out, diag);
+        return pawl_large_value(pawl, search->run, search->member, answer_out, diag);
     case FILE_SEARCH_DONE:
         break;
     }
@@ -93,34 +91,15 @@ static enum pawl_error references_add(struct file_search *search, struct bytes r
     return PAWL_OK;
 }
 
-static enum pawl_error member_add(struct file_search *search, const struct value_handle *handle)
-{
-    char id[MEMBER_ID_TEXT_BYTES];
-    member_id_format(handle->id, id);
-    for (size_t i = 0; i < search->member_count; i++)
-        if (strcmp(search->members[i], id) == 0)
-            return PAWL_OK;
-
-    const char *copy = arena_string(&search->arena, bytes_string(id));
-    if (copy == nullptr || !ARENA_RESERVE(&search->arena, &search->members,
-                                          &search->member_capacity, search->member_count + 1))
-        return PAWL_E_NO_MEMORY;
-    search->members[search->member_count++] = copy;
-    return PAWL_OK;
-}
-
 static enum pawl_error run_part_add(struct file_search *search, struct bytes answer)
 {
-    struct value_cursor cursor = value_cursor_of(answer);
-    struct value_handle handle;
-    for (struct bytes summary; summary_next(&cursor, &summary, &handle);)
-        TRY(member_add(search, &handle));
+    TRY(summarised_add(&search->members, answer));
     return references_add(search, answer);
 }
 
 static void next_run_begin(struct file_search *search)
 {
-    search->member_count = 0;
+    summarised_done(&search->members);
     search->cursor[0] = '\0';
     search->stage = search->begun_count < search->run_count ? FILE_SEARCH_RUN : FILE_SEARCH_DONE;
     if (search->stage == FILE_SEARCH_RUN)
@@ -129,7 +108,7 @@ static void next_run_begin(struct file_search *search)
 
 static void after_history_continue(struct file_search *search)
 {
-    if (search->member_count > 0) {
+    if (summarised_next(&search->members, search->member)) {
         search->stage = FILE_SEARCH_MEMBER;
         return;
     }
@@ -149,7 +128,6 @@ enum pawl_error file_search_take(struct file_search *search, enum pawl_error err
 {
     assert(search->stage != FILE_SEARCH_DONE);
     if (error == PAWL_E_NOT_FOUND && search->stage == FILE_SEARCH_MEMBER) {
-        search->member_count--; /* ordinary data can look like a summary */
         after_history_continue(search);
         return PAWL_OK;
     }
@@ -180,7 +158,6 @@ enum pawl_error file_search_take(struct file_search *search, enum pawl_error err
             after_history_continue(search);
         return PAWL_OK;
     case FILE_SEARCH_MEMBER:
-        search->member_count--;
         after_history_continue(search);
         return references_add(search, value);
     case FILE_SEARCH_DONE:
@@ -209,5 +186,6 @@ void file_search_pack(struct file_search *search, struct buffer *out)
 
 void file_search_done(struct file_search *search)
 {
+    summarised_done(&search->members);
     arena_done(&search->arena);
 }

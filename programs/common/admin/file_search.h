@@ -15,6 +15,7 @@
 
 #include "client/pawl.h"
 #include "proto/base/arena.h"
+#include "proto/large/summarised.h"
 #include "proto/value/value.h"
 
 /* Each run costs at least two requests, and the dry run of a large clean-up must stay quick. */
@@ -40,8 +41,8 @@ struct file_search {
     size_t run_count, begun_count;
     struct bytes *files; /* with repetitions */
     size_t file_count, file_capacity;
-    const char **members; /* IDs of the run's large members that have yet to be read */
-    size_t member_count, member_capacity;
+    struct summarised members; /* of the run */
+    char member[MEMBER_ID_TEXT_BYTES];
 };
 
 /* Sends the next request. The handle must be limited to the search's namespace. */

@@ -5,7 +5,7 @@
 #include "client/event_mentions.h"
 #include "programs/common/resources/document.h"
 #include "proto/base/failpoint.h"
-#include "proto/large/summary.h"
+#include "proto/large/summarised.h"
 
 enum { PAGE_RUNS = 200, CURSOR_BYTES = 512, RUN_BYTES = 40, PASSES_MAX = 10 };
 
@@ -41,38 +41,29 @@ static bool has_unmentioned_files(const struct reading *reading)
 
 /* ---- runs ---- */
 
-/* Shows the sweeps an answer about a run, and the large members that it only summarises. `seen`
- * has the IDs of those that were read for this run. */
+/* Shows the sweeps an answer about a run, and the large members that it is the first to summarise. */
 static enum pawl_error answer_see(struct reading *reading, const char *run, struct bytes answer,
-                                  struct buffer *seen)
+                                  struct summarised *members)
 {
-    struct value_cursor cursor = value_cursor_of(answer);
-    struct value_handle handle;
-    struct bytes summary;
+    char id[MEMBER_ID_TEXT_BYTES];
     sweeps_see(reading->sweeps, reading->sweep_count, answer);
+    TRY(summarised_add(members, answer));
 
-    while (has_unmentioned_files(reading) && summary_next(&cursor, &summary, &handle)) {
-        if (seen->size > 0 &&
-            memmem(seen->data, seen->size, handle.id, sizeof handle.id) != nullptr)
-            continue;
-        buffer_append(seen, handle.id, sizeof handle.id);
-
-        char id[MEMBER_ID_TEXT_BYTES];
+    while (has_unmentioned_files(reading) && summarised_next(members, id)) {
         struct pawl_answer *member = nullptr;
-        member_id_format(handle.id, id);
         const enum pawl_error error =
             pawl_large_value(reading->pawl, run, id, &member, reading->diag);
         if (error == PAWL_OK)
             sweeps_see(reading->sweeps, reading->sweep_count, value_of(member));
         pawl_answer_free(member);
-        if (error != PAWL_E_NOT_FOUND) /* ordinary data can look like a summary */
+        if (error != PAWL_E_NOT_FOUND)
             TRY(error);
     }
     return PAWL_OK;
 }
 
-static enum pawl_error history_read(struct reading *reading, const char *run, struct buffer *seen,
-                                    bool *is_truncated_out)
+static enum pawl_error history_read(struct reading *reading, const char *run,
+                                    struct summarised *members, bool *is_truncated_out)
 {
     char before[CURSOR_BYTES] = "";
     enum pawl_error error;
@@ -82,7 +73,7 @@ static enum pawl_error history_read(struct reading *reading, const char *run, st
         struct pawl_answer *answer = NULL;
         error = pawl_history(reading->pawl, &target, &answer, reading->diag);
         if (error == PAWL_OK) {
-            error = answer_see(reading, run, value_of(answer), seen);
+            error = answer_see(reading, run, value_of(answer), members);
             *is_truncated_out = value_map_is_true(value_of(answer), BYTES_LITERAL("truncated"));
             cursor_take(answer, "previous", before);
         }
@@ -95,17 +86,17 @@ static enum pawl_error run_read(struct reading *reading, const char *run)
 {
     const struct pawl_target target = {.size = sizeof target, .run = run};
     struct pawl_answer *answer = NULL;
-    struct buffer seen = {0};
+    struct summarised members = {};
     bool is_open = false, is_truncated = false;
     enum pawl_error error = pawl_show(reading->pawl, &target, &answer, reading->diag);
     if (error == PAWL_OK) {
         is_open = pawl_answer_text(answer, "endedAt") == NULL;
-        error = answer_see(reading, run, value_of(answer), &seen);
+        error = answer_see(reading, run, value_of(answer), &members);
     }
     if (error == PAWL_OK)
-        error = history_read(reading, run, &seen, &is_truncated);
+        error = history_read(reading, run, &members, &is_truncated);
     pawl_answer_free(answer);
-    buffer_done(&seen);
+    summarised_done(&members);
 
     if (error == PAWL_OK && is_open && is_truncated)
         return diag_fail(reading->diag, PAWL_E_CONFLICT,
