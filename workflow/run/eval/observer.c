@@ -36,9 +36,9 @@ static enum pawl_error arguments_get(struct decide *decide, struct run *run,
 
 static struct observed_input *input_find(const struct observer *observer, uint64_t position)
 {
-    struct observed_input *input = observer->inputs;
+    struct observed_input *input = observer->input_buckets[position % OBSERVER_BUCKETS];
     while (input != NULL && input->position != position)
-        input = input->next;
+        input = input->next_in_bucket;
     return input;
 }
 
@@ -48,8 +48,11 @@ static enum pawl_error input_add(struct decide *decide, struct observer *observe
     struct observed_input *added = ARENA_NEW(decide->arena, struct observed_input);
     if (added == NULL)
         return PAWL_E_NO_MEMORY;
-    *added = (struct observed_input){.next = observer->inputs, .position = position};
-    observer->inputs = added;
+
+    struct observed_input **bucket = &observer->input_buckets[position % OBSERVER_BUCKETS];
+    *added = (struct observed_input){
+        .next = observer->inputs, .next_in_bucket = *bucket, .position = position};
+    observer->inputs = *bucket = added;
     return PAWL_OK;
 }
 
@@ -184,9 +187,10 @@ static enum pawl_error capture_observe(struct decide *decide, struct run *run,
                                        const struct token *token, struct bytes output,
                                        const struct undo_row *captured)
 {
-    struct observed_compensation *wanted = run->observer->compensations;
+    struct observed_compensation *wanted =
+        run->observer->compensation_buckets[run->row.undo_last % OBSERVER_BUCKETS];
     while (wanted != NULL && wanted->number != run->row.undo_last)
-        wanted = wanted->next;
+        wanted = wanted->next_in_bucket;
     if (wanted == NULL || !bytes_equal(wanted->stored.pointer, captured->pointer) ||
         (wanted->stored.items.size > 0 && !bytes_equal(wanted->stored.items, captured->items)))
         return PAWL_OK;
@@ -222,11 +226,16 @@ enum pawl_error wf_observer_want_compensation(struct decide *decide, const struc
     struct observed_compensation *added = ARENA_NEW(decide->arena, struct observed_compensation);
     if (added == NULL)
         return PAWL_E_NO_MEMORY;
-    *added = (struct observed_compensation){
-        .next = observer->compensations, .number = number, .target = target};
+
+    struct observed_compensation **bucket =
+        &observer->compensation_buckets[number % OBSERVER_BUCKETS];
+    *added = (struct observed_compensation){.next = observer->compensations,
+                                            .next_in_bucket = *bucket,
+                                            .number = number,
+                                            .target = target};
     TRY(wf_undo_get(decide, run, number, &added->stored));
     if (id128_is_none(added->stored.child)) /* a child has its own definition */
-        observer->compensations = added;
+        observer->compensations = *bucket = added;
     observer->on_capture = capture_observe;
     return PAWL_OK;
 }

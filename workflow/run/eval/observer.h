@@ -6,8 +6,11 @@
 
 #include "workflow/run/eval/run.h"
 
+/* Each step of the replay looks for its entries, of which a run can have 10,000. */
+enum { OBSERVER_BUCKETS = 512 };
+
 struct observed_input {
-    struct observed_input *next;
+    struct observed_input *next, *next_in_bucket;
     uint64_t position;       /* wf_position */
     bool is_wanted;          /* by the migration; otherwise only a compensation needs it */
     struct bytes arguments;  /* of the stored step; empty: it has finished */
@@ -15,7 +18,7 @@ struct observed_input {
 };
 
 struct observed_compensation {
-    struct observed_compensation *next;
+    struct observed_compensation *next, *next_in_bucket;
     uint32_t number;
     const struct task *target; /* in the target version */
     struct undo_row stored;
@@ -28,6 +31,8 @@ struct observer {
     const struct definition *target;
     struct observed_input *inputs;
     struct observed_compensation *compensations;
+    struct observed_input *input_buckets[OBSERVER_BUCKETS];               /* by position */
+    struct observed_compensation *compensation_buckets[OBSERVER_BUCKETS]; /* by number */
     bool has_set_input; /* an operator has changed the data of some task */
 
     /* Receives each new compensation; NULL if none is wanted. `output` is empty if unknown. */
