@@ -833,6 +833,29 @@ static void test_an_old_worker_gets_no_step_with_a_long_workflow_id(void **)
     assert_int_equal(newest().handout.workflow_id.size, NAME_BYTES_MAX + 1);
 }
 
+static void test_a_step_of_a_function_stops_at_a_key_inside_a_member(void **)
+{
+    struct msg_limit limit = {space,
+                              BYTES_LITERAL("work"),
+                              LIMIT_SET,
+                              json("{'key': '.rows[0]', 'each': {'running': 1}}"),
+                              {}};
+    ACCEPTED(driver_decide((struct command){.kind = CMD_LIMIT, .limit = limit}));
+    function_start();
+    dispatch_know_plain(driven.dispatch, world_type(&driven.lasting, "test", "work"), false);
+    assert_string_equal(turn_take(START LARGE_WORK(1), ""), "accepted");
+    dispatch("work");
+    assert_string_equal(running("w"), "");
+    assert_incident("w", "key of the limit");
+
+    limit.document = json("{'running': 1}");
+    ACCEPTED(driver_decide((struct command){.kind = CMD_LIMIT, .limit = limit}));
+    control("w", CONTROL_RETRY);
+    dispatch("work");
+    complete("w", 1);
+    assert_string_equal(turn_take(RESULT(1), ""), "accepted");
+}
+
 static void test_a_step_that_is_set_aside_can_be_changed_or_ended(void **)
 {
     dispatch_session_take_large(driven.dispatch, world_id(1), false);
@@ -937,6 +960,7 @@ int main(void)
         CASE(test_an_old_worker_gets_the_steps_behind_a_large_one),
         LIMITED(test_an_old_worker_gets_the_steps_behind_a_large_one, whole),
         CASE(test_an_old_worker_gets_no_step_with_a_long_workflow_id),
+        CASE(test_a_step_of_a_function_stops_at_a_key_inside_a_member),
         CASE(test_a_step_that_is_set_aside_can_be_changed_or_ended),
         CASE(test_a_step_that_is_set_aside_can_get_another_limit_key),
         CASE(test_an_old_worker_gets_no_turn_after_a_large_value),
