@@ -10,6 +10,7 @@
 #include "workflow/rows/code/pages.h"
 #include "workflow/rows/derived/branch_state.h"
 #include "workflow/rows/find.h"
+#include "workflow/rows/mutant.h"
 #include "workflow/rows/overflow/backlog.h"
 #include "workflow/rows/overflow/undo_pages.h"
 #include "workflow/rows/state.h"
@@ -374,7 +375,8 @@ static void check_undoing(struct check *check, const struct undoing *undoing)
 {
     const struct pending_undo *undos = check->row.undos.elements;
     size_t count = check->row.undos.count;
-    if (!undoing->is_on || undoing->has_scope || check->row.tokens.count > 1)
+    if (!undoing->is_on || undoing->has_scope || check->row.tokens.count > 1 ||
+        WF_MUTANT(UNDO_PAGE_EARLY)) /* which must get as far as the simulator's check */
         return;
     assert(count > 0);
     for (size_t i = count; i-- > 0;)

@@ -1,5 +1,5 @@
-/* The large members that the answers about one run only summarise, each once. A reader that must see
- * all of a run downloads them. Ordinary data can look like a summary, so one may not be found. */
+/* The large members that the answers about one run only summarise, each once. A reader that must
+ * see all of a run downloads them. Ordinary data can look like a summary, so one may not exist. */
 #ifndef PAWL_PROTO_LARGE_SUMMARISED_H
 #define PAWL_PROTO_LARGE_SUMMARISED_H
 

@@ -20,6 +20,7 @@ add_executable(sim
   actors/eraser.c check/engine/erasures.c
   on_call/settler.c on_call/settlements.c on_call/withdrawer.c on_call/withdrawals.c
   large/members.c large/uploader.c ../workflow/support/member_audit.c
+  overflow/books.c overflow/sender.c overflow/starts.c
   requests/requester.c
   actors/captures.c formation/check.c formation/growth.c formation/member.c formation/run.c
   actors/gatherings.c check/engine/gathered.c
@@ -42,7 +43,8 @@ endfunction()
 
 sim_test(failing_seeds seeds --seed-file ${CMAKE_CURRENT_SOURCE_DIR}/failing_seeds.txt)
 sim_test(seeds_from_1 seeds --seeds 30 --from 1)
-sim_test(seeds_all_workloads seeds --seeds 3 --from 1 --with all)
+sim_test(seeds_all_workloads seeds --seeds 3 --from 1 --with all --without overflow)
+sim_test(seeds_overflow search --seeds 20 --from 1 --with overflow)
 # A batch of 200 or more also checks that every kind of fault occurs.
 sim_test(seeds_from_31 search --seeds 385 --from 31)
 sim_test(seeds_from_416 search --seeds 385 --from 416)

@@ -1,6 +1,6 @@
 #include "tests/sim/mix.h"
 
-enum { WORKLOAD_PPM = 350000, UPGRADE_PPM = 250000 };
+enum { WORKLOAD_PPM = 350000, EXPENSIVE_PPM = 40000, UPGRADE_PPM = 250000 };
 
 static const struct {
     const char *name;
@@ -47,7 +47,8 @@ uint32_t mix_draw(const struct mix *mix, const struct random *root, bool is_rest
 {
     uint32_t set = 0;
     for (int i = 0; i < WORKLOAD_COUNT; i++)
-        if (is_drawn(root, workloads[i].name, WORKLOAD_PPM))
+        if (is_drawn(root, workloads[i].name,
+                     (workloads[i].needs & NEEDS_TIME) != 0 ? EXPENSIVE_PPM : WORKLOAD_PPM))
             set |= 1u << i;
     if (is_restored)
         set &= ~mix_needing(NEEDS_ONE_LOG);

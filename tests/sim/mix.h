@@ -10,6 +10,7 @@ enum workload_need {
     NEEDS_NEW_NODES = 1, /* no node starts with an earlier release */
     NEEDS_MENDER = 2,    /* which needs new nodes too */
     NEEDS_ONE_LOG = 4,   /* its actor or its checker cannot follow a restore from a backup */
+    NEEDS_TIME = 8,      /* it is expensive, so fewer seeds draw it */
 };
 
 /* The member of struct plan, the name on the command line, and the needs. */
@@ -29,6 +30,7 @@ enum workload_need {
     X(has_large_values, "large-values", NEEDS_NEW_NODES)                                           \
     X(has_lost_machines, "lost-machines", NEEDS_NOTHING)                                           \
     X(has_outdated_nodes, "outdated-nodes", NEEDS_ONE_LOG)                                         \
+    X(has_overflow, "overflow", NEEDS_MENDER | NEEDS_ONE_LOG | NEEDS_TIME)                         \
     X(has_processes, "designed-processes", NEEDS_MENDER | NEEDS_ONE_LOG)                           \
     X(has_queued_starts, "queued-starts", NEEDS_MENDER)                                            \
     X(has_requester, "requests", NEEDS_MENDER | NEEDS_ONE_LOG)                                     \

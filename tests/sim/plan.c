@@ -170,7 +170,7 @@ static void draw_workloads(const struct random *root, const struct mix *mix, str
 static uint64_t healing_limit_us(const struct plan *plan)
 {
     uint64_t limit_us = SECONDS(360);
-    if (plan->has_families) /* children in nested loops can have thousands of steps */
+    if (plan->has_families || plan->has_overflow) /* their runs can have thousands of steps */
         limit_us *= 4;
 
     /* A newcomer then needs a read and a write for each entry, and lanes.c delays some of them. */
@@ -239,7 +239,7 @@ struct plan plan_draw(const struct random *root, const struct mix *mix)
     draw_members(root, mix, &plan);
     draw_whole_logs(root, &plan);
     draw_workloads(root, mix, &plan);
-    if (plan.has_functions && plan.segment_bytes < segments[2])
+    if ((plan.has_functions || plan.has_overflow) && plan.segment_bytes < segments[2])
         plan.segment_bytes = segments[2]; /* a turn of the wide function can exceed 80 kB */
     plan.heal_until_us = healing_limit_us(&plan);
     if (plan.change != CHANGE_NONE)

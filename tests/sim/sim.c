@@ -9,6 +9,7 @@
 #include "tests/sim/actors/actors.h"
 #include "tests/sim/actors/definitions.h"
 #include "tests/sim/large/large.h"
+#include "tests/sim/overflow/overflow.h"
 #include "tests/sim/world/rot.h"
 
 #define SECONDS(n) ((uint64_t)(n)*1000000)
@@ -94,6 +95,8 @@ static void begin_hosts(struct sim *sim)
         add_host(sim, SIM_REQUESTER_HOST, requester_new(&sim->hosts[SIM_REQUESTER_HOST]));
     if (plan->has_large_values)
         add_host(sim, SIM_UPLOADER_HOST, uploader_new(&sim->hosts[SIM_UPLOADER_HOST]));
+    if (plan->has_overflow)
+        add_host(sim, SIM_SENDER_HOST, sender_new(&sim->hosts[SIM_SENDER_HOST]));
     add_host(sim, index + 7, mender_new(&sim->hosts[index + 7]));
 }
 
@@ -173,7 +176,7 @@ static void check_end(struct sim *sim)
         return;
     if (workload_is_done(&sim->workload) && ledger_all_ended(sim) && are_nodes_even(sim) &&
         membership_is_settled(sim) && batching_is_over(sim) && quotas_are_counted(sim) &&
-        signals_are_over(sim) && erasures_are_complete(sim)) {
+        signals_are_over(sim) && erasures_are_complete(sim) && !overflow_has_leftovers(sim)) {
         ledger_check(sim);
         promises_audit(sim);
         trail_check(sim);
@@ -196,6 +199,10 @@ static void check_end(struct sim *sim)
         sim_fail(sim, "liveness", "a quota still counts long after the healing");
     } else if (is_late && !erasures_are_complete(sim)) {
         sim_fail(sim, "P12", "a child of a run that was deleted with its children is still stored");
+    } else if (is_late && !signals_are_over(sim)) {
+        sim_fail(sim, "liveness", "a run still waits for signals long after the healing");
+    } else if (is_late && overflow_has_leftovers(sim)) {
+        sim_fail(sim, "P13", "a finished run has left rows of compensations or signals");
     } else if (is_late && !membership_is_settled(sim)) {
         sim_fail(sim, "liveness", "members still change long after the healing");
         trace_nodes(sim);

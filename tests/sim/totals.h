@@ -72,6 +72,8 @@
     X(LARGE_VALUES, "large values read back")                                                      \
     X(LARGE_STEPS, "steps with a large value")                                                     \
     X(SET_ASIDE, "of those, set aside")                                                            \
+    X(PAGED_UNDOS, "compensations of a run with pages")                                            \
+    X(BACKLOG_SIGNALS, "signals consumed from a backlog")                                          \
     X(RECEIPTS, "receipts returned")                                                               \
     X(QUOTA_STARTS, "workflows begun under a quota")                                               \
     X(BUDGET_EVENTS, "events published under a small budget")                                      \

@@ -40,6 +40,7 @@ enum wf_mutant {
     WF_MUTANT_EVENT_UNOWED,     /* an event goes at its time, whoever has not come to it */
     WF_MUTANT_PRIORITY_PASSED,  /* new steps go past one that waits with a priority */
     WF_MUTANT_RATE_PASSED,      /* steps leave twice as fast as they may */
+    WF_MUTANT_RATE_BURSTS,      /* a rate ignores that earlier steps wait for their commit */
     WF_MUTANT_TURN_UNPAID,      /* a queue does not pay for what its steps take */
     WF_MUTANT_SHED_ONCE,        /* of those that wait for no breaker only the first fails */
     WF_MUTANT_GATE_UNTOLD,      /* a gate does not hear of steps whose workers are lost */
@@ -107,6 +108,12 @@ enum wf_mutant {
     WF_MUTANT_WRITE_REPEATED,    /* a write that states nothing is sent again without consent */
     WF_MUTANT_ACCEPTED_RESENT,   /* a step that reported its effect as done is retried */
     WF_MUTANT_COMPENSATION_CUT,  /* another branch ends a compensation that has started */
+    WF_MUTANT_UNDO_PAGE_EARLY,   /* the oldest page of compensations is run first */
+    WF_MUTANT_UNDO_PAGE_LOST,    /* a compensation ends when the header has no more entries */
+    WF_MUTANT_UNDO_ROW_LEFT,     /* the rows whose deletion is postponed stay */
+    WF_MUTANT_BACKLOG_OVERTAKEN, /* a continuation puts the header's signals before all others */
+    WF_MUTANT_BACKLOG_LOST,      /* a continuation takes over no backlog */
+    WF_MUTANT_BACKLOG_ROW_LEFT,  /* the rows of signals that a run has outlived stay */
 };
 
 #ifdef PAWL_MUTANTS

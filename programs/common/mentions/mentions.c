@@ -41,7 +41,7 @@ static bool has_unmentioned_files(const struct reading *reading)
 
 /* ---- runs ---- */
 
-/* Shows the sweeps an answer about a run, and the large members that it is the first to summarise. */
+/* Shows the sweeps an answer about a run, and the large members that no earlier one had. */
 static enum pawl_error answer_see(struct reading *reading, const char *run, struct bytes answer,
                                   struct summarised *members)
 {

@@ -72,6 +72,7 @@ bool step_draw_detached(struct random *random, const struct plan *plan, struct b
 {
     return plan->has_detached_steps && random_chance(random, 400000) &&
            !bytes_have_prefix(type, BYTES_LITERAL("undo.")) &&
+           !bytes_equal(type, BYTES_LITERAL(SIM_QUICK_TYPE)) &&
            !bytes_equal(type, BYTES_LITERAL("asyncapi")) && !functions_is_turn(type);
 }
 

@@ -10,6 +10,7 @@
 #include "tests/sim/functions/functions.h"
 #include "tests/sim/large/large.h"
 #include "tests/sim/must.h"
+#include "tests/sim/overflow/overflow.h"
 #include "tests/sim/sim.h"
 #include "tests/workflow/ledger/effects.h"
 
@@ -396,6 +397,8 @@ static void step_take(struct polling_worker *worker, struct bytes step)
                                  .exchange = NONE};
     if (sim->plan.has_functions)
         functions_script(sim, &handout, &task->script);
+    if (sim->plan.has_overflow)
+        overflow_script(sim, &handout, &task->script);
     if (effect_is_result_of(&handout))
         snprintf(task->effect, sizeof task->effect, "%.*s", (int)handout.idempotency_key.size,
                  (const char *)handout.idempotency_key.data);
@@ -585,6 +588,8 @@ struct actor remote_worker_new(struct host *host, bool serves_all)
             worker->types[worker->type_count++] = bytes_string(sim_step_types[i]);
     if (host->sim->plan.has_run_limits)
         worker->types[worker->type_count++] = BYTES_LITERAL(SIM_METERED_TYPE);
+    if (host->sim->plan.has_overflow)
+        worker->type_count += overflow_types_add(&worker->types[worker->type_count]);
     if (host->sim->plan.has_functions) {
         worker->types[worker->type_count++] = BYTES_LITERAL(SIM_FUNCTION_TYPE);
         worker->types[worker->type_count++] = BYTES_LITERAL(SIM_JOB_TYPE);

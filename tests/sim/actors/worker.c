@@ -8,6 +8,7 @@
 #include "tests/sim/check/cluster/leases.h"
 #include "tests/sim/functions/functions.h"
 #include "tests/sim/must.h"
+#include "tests/sim/overflow/overflow.h"
 #include "tests/sim/sim.h"
 #include "tests/workflow/ledger/effects.h"
 
@@ -290,6 +291,8 @@ static void handout(void *self, const struct client_output *output)
                                .script = step_script_of(&sim->root, &sim->plan, handout)};
     if (sim->plan.has_functions)
         functions_script(sim, handout, &task->script);
+    if (sim->plan.has_overflow)
+        overflow_script(sim, handout, &task->script);
     task->outcome = (uint8_t)task->script.outcome;
     if (effect_is_result_of(handout))
         snprintf(task->effect, sizeof task->effect, "%.*s", (int)handout->idempotency_key.size,
@@ -430,6 +433,8 @@ struct actor worker_new(struct host *host, struct bytes namespace_name, bool ser
             worker->types[worker->type_count++] = bytes_string(sim_step_types[i]);
     if (host->sim->plan.has_run_limits)
         worker->types[worker->type_count++] = BYTES_LITERAL(SIM_METERED_TYPE);
+    if (host->sim->plan.has_overflow)
+        worker->type_count += overflow_types_add(&worker->types[worker->type_count]);
     if (host->sim->plan.has_functions) {
         worker->types[worker->type_count++] = BYTES_LITERAL(SIM_FUNCTION_TYPE);
         worker->types[worker->type_count++] = BYTES_LITERAL(SIM_JOB_TYPE);

@@ -12,6 +12,7 @@
 #include "tests/workflow/support/sizes.h"
 #include "workflow/rows/state.h"
 #include "tests/sim/functions/functions.h"
+#include "tests/sim/overflow/overflow.h"
 
 #define SECONDS(n) ((uint64_t)(n)*1000000)
 
@@ -455,6 +456,7 @@ void workload_draw(struct workload *workload, const struct random *root, const s
     workload_add_functions(workload, root, plan);
     add_keyed_schedules(workload, root, plan);
     workload_add_run_limits(workload, root, plan);
+    workload_add_overflow(workload, root, plan);
 }
 
 void workload_done(struct workload *workload)

@@ -58,6 +58,7 @@ struct workload {
     struct arena arena; /* of generated definitions */
 
     const struct wide_books *wide_books; /* functions/wide.c: a list in `arena`, newest first */
+    struct overflow_books *overflow;     /* in `arena`; NULL without that workload */
 };
 
 void workload_draw(struct workload *workload, const struct random *root, const struct plan *plan);

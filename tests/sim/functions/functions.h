@@ -3,6 +3,7 @@
 #define PAWL_SIM_FUNCTIONS_H
 
 #include "tests/sim/actors/workload.h"
+#include "tests/sim/overflow/overflow.h"
 
 #define SIM_FUNCTION      "function"
 #define SIM_FUNCTION_TYPE SIM_FUNCTION ":1.0.0"
@@ -21,7 +22,8 @@ void workload_add_functions(struct workload *workload, const struct random *root
 static inline bool functions_is_turn(struct bytes type)
 {
     return bytes_equal(type, BYTES_LITERAL(SIM_FUNCTION_TYPE)) ||
-           bytes_equal(type, BYTES_LITERAL(SIM_JOB_TYPE));
+           bytes_equal(type, BYTES_LITERAL(SIM_JOB_TYPE)) ||
+           bytes_equal(type, BYTES_LITERAL(SIM_MAILBOX_TYPE));
 }
 
 /* Adds the turn that the report of this assignment carries, if there is one. */

@@ -289,7 +289,8 @@ void functions_script(struct sim *sim, const struct msg_handout *handout,
     const bool is_turn = functions_is_turn(handout->type);
     const unsigned number = number_of(input, "turn") + 1;
     char fence[FENCE_TEXT_BYTES];
-    if (!is_turn && (number == 1 || number > CARRIED_TURNS_MAX))
+    if ((!is_turn && (number == 1 || number > CARRIED_TURNS_MAX)) ||
+        bytes_equal(handout->type, BYTES_LITERAL(SIM_MAILBOX_TYPE)))
         return;
     if (bytes_have_prefix(handout->workflow_id, BYTES_LITERAL(SIM_WIDE))) {
         functions_wide_script(sim, handout, script);

@@ -3,6 +3,8 @@
 #include <assert.h>
 #include <string.h>
 
+#include "workflow/rows/mutant.h"
+
 enum {
     PAGE_UNDOS = 256,
     KEPT_UNDOS = 64, /* the newest stay in the header, where the scopes of a loop find them */
@@ -138,6 +140,10 @@ static bool is_selected(const struct undo_page *page, const struct undo_filter *
 const struct undo_page *undo_page_find(const struct run_row *row, const struct undo_filter *filter)
 {
     const struct undo_page *pages = row->undo_pages.elements;
+    if (WF_MUTANT(UNDO_PAGE_EARLY) && filter->is_newest && row->undo_pages.count > 0 &&
+        is_selected(pages, filter))
+        return pages;
+
     for (size_t i = row->undo_pages.count; i-- > 0;)
         if (is_selected(&pages[i], filter))
             return &pages[i];

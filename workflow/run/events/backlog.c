@@ -336,8 +336,10 @@ void wf_backlog_keep_order(const struct decide *decide, const struct backlog *pa
                            struct event_number number, struct run *run)
 {
     struct pending_event *arrivals = run->row.arrivals.elements;
-    for (size_t i = 0; part != nullptr && number.ordinal > POSITIONS_MAX && i < part->queues.count;
-         i++) {
+    if (part == nullptr || number.ordinal <= POSITIONS_MAX || WF_MUTANT(BACKLOG_OVERTAKEN))
+        return;
+
+    for (size_t i = 0; i < part->queues.count; i++) {
         const struct backlog_queue *queue = &queues_of(part)[i];
         if (event_number_is_before(number_of(part, queue->head_index, queue->head), number))
             arrivals[run->row.arrivals.count - 1].number =
@@ -347,7 +349,7 @@ void wf_backlog_keep_order(const struct decide *decide, const struct backlog *pa
 
 void wf_backlog_inherit(const struct decide *decide, struct run *run, struct backlog *part)
 {
-    if (part == nullptr)
+    if (part == nullptr || WF_MUTANT(BACKLOG_LOST))
         return;
     assert(run->is_new && run_backlog(&run->row) == nullptr);
 
@@ -416,8 +418,9 @@ static enum pawl_error signal_drop(struct decide *decide, struct id128 run,
                                    const struct backlog_queue *queue,
                                    const struct waiting_signal *signal)
 {
-    TRY(changes_delete(&decide->changes, TABLE_TAKEN,
-                       key_waiting_signal(decide->arena, queue, signal->position)));
+    if (!WF_MUTANT(BACKLOG_ROW_LEFT))
+        TRY(changes_delete(&decide->changes, TABLE_TAKEN,
+                           key_waiting_signal(decide->arena, queue, signal->position)));
     if (dropped->fate == BACKLOG_SKIPPED) {
         uint64_t sum[2];
         wf_event_sum(signal->event, sum);

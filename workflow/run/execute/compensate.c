@@ -167,7 +167,7 @@ static enum pawl_error undo_find(struct decide *decide, struct run *run, const s
     for (size_t count = SIZE_MAX; count != run->undo_count;) {
         const struct pending_undo *chosen = *pending_out = undo_choose(run, token);
         struct undoing rest = token->row.undoing;
-        if (run->row.undo_pages.count == 0 ||
+        if (run->row.undo_pages.count == 0 || WF_MUTANT(UNDO_PAGE_EARLY) ||
             (chosen != NULL && chosen == wf_commit_blocking(run, token)))
             return PAWL_OK;
 
@@ -324,7 +324,8 @@ static enum pawl_error undo_continue(struct decide *decide, struct run *run, str
     const struct pending_undo *pending = NULL;
     if (!is_too_late && !is_taken_over)
         TRY(undo_find(decide, run, token, &pending));
-    if (pending == NULL)
+    if (pending == NULL ||
+        (WF_MUTANT(UNDO_PAGE_LOST) && run->row.undo_pages.count > 0 && run->undo_count == 1))
         return compensate_end(decide, run, token);
     return undo_schedule(decide, run, token, pending);
 }

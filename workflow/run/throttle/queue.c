@@ -24,7 +24,7 @@ static enum pawl_error lane_find(struct decide *decide, struct bytes row_key,
     const enum pawl_error error =
         changes_get_row(&decide->changes, TABLE_LANE, row_key, &schema_lane, lane);
     const struct command_context *context = decide->context;
-    if (context->level >= LEVEL_KEPT_PLACES)
+    if (context->level >= LEVEL_KEPT_PLACES && !WF_MUTANT(RATE_BURSTS))
         gate_follow_commits(&lane->gate, context->uncommitted_us, context->late_from_us,
                             context->late_until_us);
     lane->has_row = error == PAWL_OK;

@@ -139,7 +139,8 @@ enum pawl_error wf_discards_finish(struct decide *decide, struct run *run,
 enum pawl_error wf_discards_delete(struct decide *decide, struct id128 run,
                                    const struct timer_row *timer)
 {
-    for (size_t at = 0; at + NUMBER_BYTES <= timer->row.size; at += NUMBER_BYTES)
+    for (size_t at = 0; at + NUMBER_BYTES <= timer->row.size && !WF_MUTANT(UNDO_ROW_LEFT);
+         at += NUMBER_BYTES)
         TRY(row_delete(decide, run, be32_get(timer->row.data + at)));
     return PAWL_OK;
 }

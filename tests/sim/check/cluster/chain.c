@@ -13,6 +13,7 @@
 #include "tests/sim/check/engine/signals.h"
 #include "tests/sim/large/large.h"
 #include "tests/sim/must.h"
+#include "tests/sim/overflow/overflow.h"
 #include "tests/sim/sim.h"
 
 static uint64_t hash_of(struct bytes bytes)
@@ -273,6 +274,8 @@ static void workloads_check(struct sim *sim, uint64_t index, const struct entry 
         inboxes_entry(sim, index);
     if (!sim_has_failed(sim) && sim->plan.has_large_values)
         large_entry(sim, index, entry);
+    if (!sim_has_failed(sim) && sim->plan.has_overflow)
+        overflow_entry(sim, index, entry);
 }
 
 static void entry_committed(struct chain *chain, struct sim *sim, const struct sim_node *node,

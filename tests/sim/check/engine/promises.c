@@ -10,6 +10,7 @@
 #include "tests/sim/check/engine/id_queues.h"
 #include "tests/sim/functions/functions.h"
 #include "tests/sim/must.h"
+#include "tests/sim/overflow/overflow.h"
 #include "tests/sim/sim.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/rows/code/code_row.h"
@@ -631,11 +632,17 @@ static void undo_forget(struct story *story, struct bytes task, size_t first)
 
 /* The definitions have no loops: a task that is captured again was retried, and replaces its first
  * capture. */
+/* Returns whether another checker follows the compensations of the run. */
+static bool has_own_books(const struct story *story)
+{
+    return story->is_in_ledger || story->is_function || strcmp(story->workflow_id, SIM_PAGED) == 0;
+}
+
 static void undo_captured(struct story *story, const struct journal_event *event)
 {
     const struct bytes task = sim_task_name(event->task);
     const bool is_child = event->type.size > 0 && memchr(event->type.data, ':', event->type.size);
-    if (story->is_in_ledger || story->is_function)
+    if (has_own_books(story))
         return;
     if (!is_child) /* what is done again has one effect, but another run has its own */
         undo_forget(story, task, story->inherited_count);
@@ -651,7 +658,7 @@ static void undo_completed(const struct page *page, struct story *story,
                            const struct journal_event *event)
 {
     totals_count(&page->sim->totals, TOTAL_UNDONE);
-    if (story->is_in_ledger || story->is_function)
+    if (has_own_books(story))
         return;
     if (story->undo_count == 0 ||
         !bytes_equal(bytes_string(story->undos[story->undo_count - 1]), sim_task_name(event->task)))
@@ -782,6 +789,9 @@ static void story_goes_on(const struct page *page, struct story *story,
         story->is_cancelled = true;
         return;
     }
+    if (story->is_ended && strcmp(story->workflow_id, SIM_MAILBOX) == 0 &&
+        (event->kind == EV_EVENT_RECEIVED || event->kind == EV_EVENT_DROPPED))
+        return; /* timers record the backlog that it has outlived */
     if (story->is_ended && event->kind != EV_REPORT_REJECTED && event->kind != EV_START_REFUSED &&
         !(story->has_failed && event->kind == EV_CONTROLLED)) {
         sim_fail(page->sim, "P3", "entry %llu: %s in %s, which has ended", (ull)page->index,

@@ -7,6 +7,7 @@
 #include "tests/sim/sim.h"
 #include "workflow/rows/code/code_row.h"
 #include "workflow/rows/code/pages.h"
+#include "workflow/rows/overflow/backlog.h"
 #include "workflow/rows/quota.h"
 #include "workflow/rows/topic.h"
 #include "workflow/rows/values/member_row.h"
@@ -90,6 +91,30 @@ static size_t held_size(const struct page *page, const struct row *holder)
                : 0;
 }
 
+/* The rows of a backlog have the IDs of its queues, and count for the run that lists those. */
+static size_t backlog_size(const struct page *page, struct bytes header)
+{
+    const struct chain *chain = &page->sim->chain;
+    struct run_row run;
+    size_t size = 0;
+    if (run_row_read(header, page->arena, &run) != PAWL_OK || run_backlog(&run) == NULL)
+        return 0;
+
+    const struct list list = run_backlog(&run)->queues;
+    const struct backlog_queue *queues = list.elements;
+    for (size_t i = 0; i < list.count; i++) {
+        const struct bytes prefix = id128_bytes(&queues[i].id);
+        struct row *rows = arena_array(page->arena, queues[i].count + 1, sizeof *rows);
+        size_t count = 0;
+        (void)!chain->port.scan(chain->port.self, chain_snapshot(chain, page->index), TABLE_TAKEN,
+                                prefix, key_end(page->arena, prefix), false, queues[i].count + 1,
+                                rows, &count);
+        while (count > 0)
+            size += rows[--count].value.size;
+    }
+    return size;
+}
+
 static void row_count(const struct page *page, enum row_table table, const struct row *row,
                       struct quota_use *use)
 {
@@ -107,6 +132,8 @@ static void row_count(const struct page *page, enum row_table table, const struc
         run.status == RUN_FORGOTTEN || !bytes_equal(run.namespace_name, space))
         return;
     use->open_count += table == TABLE_INSTANCE && run_status_is_open(run.status);
+    if (table == TABLE_INSTANCE && page->sim->plan.has_overflow)
+        use->stored_bytes += (int64_t)backlog_size(page, header);
     use->stored_bytes += (int64_t)(table == TABLE_TAKEN    ? taken_size(page, link.run, row)
                                    : table == TABLE_HOLDER ? held_size(page, row)
                                                            : row->value.size);
@@ -179,9 +206,9 @@ static bool is_successor(const struct page *page, const struct entry *entry,
                          const struct run_row *new_run)
 {
     struct run_row run;
-    for (size_t i = 0;
-         i < entry->write_count && (page->sim->plan.has_signals || page->sim->plan.has_functions);
-         i++)
+    const struct plan *plan = &page->sim->plan;
+    const bool has_successors = plan->has_signals || plan->has_functions || plan->has_overflow;
+    for (size_t i = 0; i < entry->write_count && has_successors; i++)
         if (entry->writes[i].table == TABLE_INSTANCE && !entry->writes[i].is_deleted &&
             !entry->writes[i].is_new &&
             run_row_read(entry->writes[i].value, page->arena, &run) == PAWL_OK &&
