@@ -9,7 +9,8 @@ $1 == "workload" {
 END {
     for (i = 1; i <= count; i++) {
         printf "%8d runs with %s\n", runs[names[i]], names[i]
-        if (runs[names[i]] == 0)
+        # A short hunt may not draw the expensive workload, which sim_seeds_overflow forces.
+        if (runs[names[i]] == 0 && names[i] != "overflow")
             missing = missing " " names[i]
     }
     if (count == 0)
