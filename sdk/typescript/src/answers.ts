@@ -10,6 +10,10 @@ type Members = Record<string, unknown>;
 /** Whether a JSON object is the answer to a request. */
 export type Recogniser = (answer: Members) => boolean;
 
+export type Parser = (response: HttpResponse) => unknown;
+
+const parseText: Parser = ({ text }) => parse(text);
+
 function having(...names: string[]): Recogniser {
   return (answer) => names.every((name) => answer[name] !== undefined && answer[name] !== null);
 }
@@ -84,9 +88,9 @@ function retryAfterMs({ header }: HttpResponse): number | undefined {
   return Math.max(Date.parse(text.replace(/( GMT)?$/, ' GMT')) - now, 0) || undefined;
 }
 
-function objectOf(text: string, read: typeof parse): Members | undefined {
+function objectOf(response: HttpResponse, read: Parser): Members | undefined {
   try {
-    const value = read(text);
+    const value = read(response);
     return typeof value === 'object' && value && !Array.isArray(value)
       ? (value as Members)
       : undefined;
@@ -105,12 +109,12 @@ export function answerOf(
   url: string,
   response: HttpResponse,
   isAnswer?: Recogniser,
-  parseAnswer = parse,
+  parseAnswer = parseText,
 ): unknown {
   const { status } = response;
   if (response.file) return response.file;
   if (response.events) return response.events;
-  const body = objectOf(response.text, status < 300 ? parseAnswer : parse);
+  const body = objectOf(response, status < 300 ? parseAnswer : parseText);
   if (status >= 200 && status < 300) {
     const isFromGateway = Boolean(response.header('pawl-api'));
     if (isAnswer ? body && isAnswer(body) : (body || status === 204) && isFromGateway) {

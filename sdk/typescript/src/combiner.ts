@@ -35,7 +35,8 @@ interface Traffic {
 const traffics = new Map<string | Transport, Traffic>();
 
 /** A UTF-16 code unit takes one to three bytes. */
-function isSmall(body = ''): boolean {
+function isSmall(body: Call['body'] = ''): boolean {
+  if (typeof body !== 'string') return body.length <= BODY_BYTES_MAX;
   if (3 * body.length <= BODY_BYTES_MAX) return true;
   return body.length <= BODY_BYTES_MAX && new TextEncoder().encode(body).length <= BODY_BYTES_MAX;
 }

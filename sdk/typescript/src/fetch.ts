@@ -43,8 +43,8 @@ async function send(
   custom: Fetch | undefined,
 ): Promise<HttpResponse> {
   const { method, path, headers } = request;
-  const body =
-    (request.transfer?.content as Uint8Array<ArrayBuffer> | undefined) ?? request.body ?? null;
+  const body = (request.transfer?.content ?? request.body ?? null) as
+    string | Uint8Array<ArrayBuffer> | null;
   const controller = new AbortController();
   let interruption: [Interruption, Error] | undefined;
   // `fetch` does not show how far an upload has got.

@@ -1,5 +1,5 @@
 /** Single HTTP attempts, and the pauses between them. */
-import { answerOf, ForeignResponse, type Recogniser } from './answers.js';
+import { answerOf, ForeignResponse, type Parser, type Recogniser } from './answers.js';
 import { Combiner } from './combiner.js';
 import { PawlError } from './errors.js';
 import type { Call } from './group.js';
@@ -14,7 +14,7 @@ const WAIT_LIMIT_MS_MIN = 900;
 export interface Attempt extends Call {
   isAnswer: Recogniser | undefined;
   /** Replaces the JSON parser for a successful response. */
-  parse?: (text: string) => unknown;
+  parse?: Parser;
 }
 
 /** Counts consecutive failures. A round is one attempt on each gateway. */
@@ -53,7 +53,8 @@ export class Retries {
 /** Throws if a proxy has rejected a request for its size, which another attempt cannot change. */
 function checkNotTooLarge(url: string, { body = '', transfer }: Attempt, error: unknown): void {
   if (!(error instanceof ForeignResponse && error.status === 413)) return;
-  const size = (transfer?.content ?? new TextEncoder().encode(body)).length;
+  const content = transfer?.content ?? body;
+  const size = (typeof content === 'string' ? new TextEncoder().encode(content) : content).length;
   if (size <= LARGE_BODY_BYTES) return;
 
   throw new PawlError(

@@ -9,6 +9,8 @@ import {
   noResponse,
   STREAM_TYPE,
   type Transport,
+  UndecodedResponse,
+  type Utf8,
   watch,
 } from './platform.js';
 
@@ -51,18 +53,19 @@ function itemOf({ call, own }: Entry, base: string): string {
   const wait = call.hasPeers ? undefined : waitMs;
   const members = { method, path, idempotencyKey, traceparent, startedRun, waitMs: wait };
   const head = JSON.stringify(members);
-  return body ? `${head.slice(0, -1)}${BODY_MEMBER}${body}}` : head;
+  const text = typeof body === 'object' ? new TextDecoder().decode(body) : body;
+  return text ? `${head.slice(0, -1)}${BODY_MEMBER}${text}}` : head;
 }
 
-/** The body is the last member of a line. It stays text, so that it is parsed like any other. */
-function responseOf(line: string): [number, HttpResponse] {
+/** The body is the last member of a line. It stays as it is, so that it is parsed like any other. */
+function responseOf(line: Utf8): [number, HttpResponse] {
   const at = line.indexOf(BODY_MEMBER);
-  const head = JSON.parse(`${line.slice(0, at)}}`) as Record<string, number>;
+  const head = JSON.parse(`${line.subarray(0, at).toString()}}`) as Record<string, number>;
   const { index = -1, status = 0, retryAfterMs = 0 } = head;
   const header = (name: string): string | undefined =>
     name === 'retry-after' ? String(Math.ceil(retryAfterMs / 1000)) : undefined;
-  const text = line.slice(at + BODY_MEMBER.length, -1);
-  return [index, { status, text, header, mayBeResent: false }];
+  const body = line.subarray(at + BODY_MEMBER.length, -1);
+  return [index, new UndecodedResponse(status, body, header)];
 }
 
 export class Group {

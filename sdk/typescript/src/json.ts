@@ -6,6 +6,8 @@ const SourceJson = JSON as unknown as {
   rawJSON(text: string): unknown;
 };
 
+// V8 skips through a text for this pattern, but not for `\d{16}`.
+const LONG_DIGITS = new RegExp(`${'\\d'.repeat(16)}+`, 'g');
 // An integer from 9e15 on. It must not match the digits in a traceparent, which every step has.
 const LONG_NUMBER = /(?:^|[\s:,[])-?(?:9|\d\d)\d{15}/;
 const PLAIN_DEPTH_MAX = 32;
@@ -20,10 +22,19 @@ function revive(_: string, value: unknown, context: { source: string }): unknown
   return isUnsafe && /^-?\d{16,20}$/.test(context.source) ? BigInt(context.source) : value;
 }
 
+function hasLongNumber(text: string): boolean {
+  LONG_DIGITS.lastIndex = 0;
+  for (let found; (found = LONG_DIGITS.exec(text));) {
+    // The two characters before the digits can be a separator and a sign.
+    if (LONG_NUMBER.test(text.slice(Math.max(found.index - 2, 0), found.index + 17))) return true;
+  }
+  return false;
+}
+
 /** Like `JSON.parse`, but an integer beyond `Number.MAX_SAFE_INTEGER` becomes a `bigint`. */
 export function parse(text: string): unknown {
   // A reviver makes the parser several times slower.
-  return LONG_NUMBER.test(text) ? SourceJson.parse(text, revive) : JSON.parse(text);
+  return hasLongNumber(text) ? SourceJson.parse(text, revive) : JSON.parse(text);
 }
 
 function kindOf(value: unknown): string {
@@ -74,15 +85,27 @@ function objection(value: unknown): string | undefined {
   }
 }
 
+function isPlainScalar(value: unknown): boolean {
+  if (typeof value === 'number') return Number.isFinite(value);
+  return typeof value === 'string' || typeof value === 'boolean' || value === undefined;
+}
+
 /** Whether the value needs no replacement and, apart from its strings, no check. */
 function isPlain(value: unknown, depth: number): boolean {
-  if (typeof value === 'number') return Number.isFinite(value);
-  if (value === null || value === undefined) return true;
-  if (typeof value !== 'object') return typeof value === 'string' || typeof value === 'boolean';
+  if (typeof value !== 'object') return isPlainScalar(value);
+  return value === null || isPlainContainer(value, depth);
+}
+
+function isPlainContainer(value: object, depth: number): boolean {
   if (depth === PLAIN_DEPTH_MAX || (value as { toJSON?: unknown }).toJSON) return false;
-  if (Array.isArray(value)) return value.every((item) => isPlain(item, depth + 1));
+  if (Array.isArray(value)) {
+    for (let i = 0; i < value.length; i++) if (!isPlain(value[i], depth + 1)) return false;
+    return true;
+  }
+
   if (Object.getPrototypeOf(value) !== Object.prototype) return false;
-  if (Object.prototype.toString.call(value) !== '[object Object]') return false;
+  // These mark another kind of object, such as `arguments`. `kindOf` is much slower.
+  if (Symbol.toStringTag in value || Symbol.iterator in value) return false;
   for (const key in value) {
     if (!isPlain((value as Record<string, unknown>)[key], depth + 1)) return false;
   }

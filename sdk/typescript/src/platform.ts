@@ -54,12 +54,20 @@ export function isFile(
   return transfer !== undefined && !transfer.content && status === 200 && Boolean(mark);
 }
 
+/** The part of a `Buffer` of Node.js that does not need its declarations. */
+export interface Utf8 {
+  indexOf(text: string): number;
+  subarray(start: number, end?: number): Utf8;
+  toString(): string;
+}
+
 export interface HttpRequest {
   method: string;
   /** Starts with a slash, and is relative to the URL of the gateway. */
   path: string;
   headers: HeaderMap;
-  body: string | undefined;
+  /** JSON or YAML. Bytes are UTF-8. */
+  body: string | Uint8Array | undefined;
   transfer?: Transfer | undefined;
   /** The longest time in which no piece of the request or of the response moves. */
   timeoutMs: number;
@@ -67,12 +75,14 @@ export interface HttpRequest {
   isHeartbeat?: boolean;
   signal: AbortSignal | undefined;
   /** Takes the lines of a successful response of `STREAM_TYPE`. Throwing fails the request. */
-  onLine?: (line: string) => void;
+  onLine?: (line: Utf8) => void;
 }
 
 export interface HttpResponse {
   status: number;
-  text: string;
+  readonly text: string;
+  /** The same body, if the transport has it. `text` is then decoded each time that it is read. */
+  bytes?: Utf8;
   /** Takes the place of `text`. */
   file?: Uint8Array;
   /** Likewise. */
@@ -81,6 +91,21 @@ export interface HttpResponse {
   header: (name: string) => string | undefined;
   /** The HTTP client may have sent the request more than once. */
   mayBeResent: boolean;
+}
+
+/** A response whose body is decoded only if it is needed as text. */
+export class UndecodedResponse implements HttpResponse {
+  readonly mayBeResent = false;
+
+  constructor(
+    readonly status: number,
+    readonly bytes: Utf8,
+    readonly header: HttpResponse['header'],
+  ) {}
+
+  get text(): string {
+    return this.bytes.toString();
+  }
 }
 
 /** The way to one gateway. */
@@ -146,6 +171,8 @@ export interface Watch {
   moved(bytes: number): void;
 }
 
+const ignore = (): void => undefined;
+
 /** Calls `stop` when the request times out or is aborted. */
 export function watch(
   { timeoutMs, signal, isHeartbeat }: HttpRequest,
@@ -166,6 +193,8 @@ export function watch(
     clearTimeout(timer);
     timer = undefined;
     unsubscribe?.();
+    // The signal's set retains its former callbacks for a while, and `stop` refers to a body.
+    stop = ignore;
   };
   end.moved = (bytes: number): void => {
     if ((movedBytes += bytes) < PIECE_BYTES || isHeartbeat || timer === undefined) return;

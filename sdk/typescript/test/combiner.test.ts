@@ -56,9 +56,9 @@ test('combined calls keep their signals, timeouts and trace contexts', async () 
   expect(requests.map(({ path }) => path.split('/').pop())).toEqual(['calls', 'workflows']);
   const { body = '', onLine, signal } = requests[0] as HttpRequest;
   expect(JSON.parse(body)).toMatchObject({ calls: [{}, { traceparent: 'own' }, {}] });
-  onLine?.('');
+  onLine?.(Buffer.from(''));
   late.abort();
-  onLine?.('{"index":1,"status":201,"body":{"a":1,"body":2}}');
+  onLine?.(Buffer.from('{"index":1,"status":201,"body":{"a":1,"body":2}}'));
   expect(await unsent).toMatchObject({ code: 'CANCELLED', outcome: 'none' });
   expect(await sent).toMatchObject({ code: 'CANCELLED', outcome: 'unknown' });
   expect(await traced).toMatchObject({ status: 201, text: '{"a":1,"body":2}' });
@@ -190,7 +190,8 @@ test("one client's waits do not crowd the lane of another", async () => {
     expect(sent).toBeDefined();
     // Once the slow lane is crowded, it has groups of its own.
     if (i >= 4 && !sent?.onLine) return expect(i).toBeGreaterThan(100);
-    for (const line of ['', '{"index":0,"status":200,"body":{}}']) sent?.onLine?.(line);
+    for (const line of ['', '{"index":0,"status":200,"body":{}}'])
+      sent?.onLine?.(Buffer.from(line));
   }
   expect.unreachable();
 });
@@ -230,9 +231,9 @@ test('a call without a line has an unknown outcome, and combining continues', as
   const [lost, throttled, alsoLost] = [send(), send(), send()];
   await vi.advanceTimersByTimeAsync(2000);
   const request = requests.pop();
-  request?.onLine?.('');
+  request?.onLine?.(Buffer.from(''));
   await vi.advanceTimersByTimeAsync(2000);
-  request?.onLine?.('{"index":1,"status":429,"retryAfterMs":7000,"body":{}}');
+  request?.onLine?.(Buffer.from('{"index":1,"status":429,"retryAfterMs":7000,"body":{}}'));
   request?.respond(200, '');
   expect(((await throttled) as HttpResponse).header('retry-after')).toBe('7');
   expect(await lost).toMatchObject({ code: 'NETWORK', outcome: 'unknown', retryable: true });
@@ -275,7 +276,7 @@ test('waits that arrive one by one share requests, and delay no start', async ()
     void send(RESULT);
     await vi.advanceTimersByTimeAsync(2);
     count += requests.length;
-    for (const request of requests.splice(0)) request.onLine?.('');
+    for (const request of requests.splice(0)) request.onLine?.(Buffer.from(''));
   }
   expect(count).toBeLessThan(200);
   void send({ waitMs: 7000, headers: { Prefer: 'wait=7' } });

@@ -317,6 +317,17 @@ test.each([false, true])('the last of many compensations decides (late: %s)', as
   expect(ending).toBe(isLate ? 'INCIDENT_OPEN' : null);
 });
 
+test('a copy has only what JSON carries', () => {
+  const given = JSON.parse('{"__proto__":{"a":[-0]},"zero":-0,"text":"😀"}');
+  const expected = JSON.parse('{"__proto__":{"a":[0]},"zero":0,"text":"😀"}');
+  for (const extra of [{}, { [Symbol('hidden')]: {} }, { absent: undefined }]) {
+    const copy = copied({ ...given, ...extra }) as object;
+    expect(Reflect.ownKeys(copy)).toEqual(Object.keys(expected));
+    expect(Object.values(copy)).toEqual(Object.values(expected));
+    expect(Object.values(copy)[0]).not.toBe(Object.values(given)[0]);
+  }
+});
+
 test.each([0, 1, 31, 32, 33, 50])('a value at depth %d is copied and checked', (depth) => {
   const nested = (leaf: unknown) =>
     range(depth).reduce((inner, n) => (n % 2 ? { a: 0, inner } : [0, inner]), leaf);

@@ -1,4 +1,5 @@
 // Workers and clients of functions, on a cluster.
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
@@ -30,6 +31,43 @@ async function serve(space: TestNamespace, options: WorkerOptions, prepare?: (w:
   await Promise.race([worker.run(), serving]);
   return worker;
 }
+
+test('a function gets the reported result, although a middleware changes it later', async () => {
+  const space = await testNamespace();
+  const results: { n: number }[] = [];
+  const wrap = step('wrap', ({ input }: Step<number>) => ({ n: input }));
+  const twice = workflow('twice', '1.0.0', async () => [await wrap(1), await wrap(2)]);
+  await serve(space, { workflows: [twice], steps: [wrap] }, (worker) =>
+    worker.use(async (_, next) => {
+      for (const earlier of results) earlier.n = 0;
+      results.push((await next()) as { n: number });
+      return results.at(-1);
+    }),
+  );
+
+  expect(await space.client.execute(twice, {})).toEqual([{ n: 1 }, { n: 2 }]);
+});
+
+test('the workers of a process keep their own context, and stop one by one', async () => {
+  const storage = new AsyncLocalStorage<string>();
+  const seen = new Set<string>();
+  const tenants = [];
+  for (const name of ['first', 'second']) {
+    const space = await testNamespace();
+    const own = step('own', () => storage.getStore() ?? '');
+    const flow = workflow('flow', '1.0.0', () => own());
+    const token = () => (seen.add(`${name} in ${storage.getStore()}`), space.token);
+    const options = { workflows: [flow], steps: [own], token };
+    const worker = await storage.run(name, () => serve(space, options));
+    tenants.push({ name, worker, execute: () => space.client.execute(flow, {}) });
+  }
+
+  for (const { name, worker, execute } of tenants) {
+    expect(await execute()).toBe(name);
+    await worker.stop();
+  }
+  expect([...seen]).toEqual(['first in first', 'second in second']);
+});
 
 test('the report of a step carries the next turn, and middleware sees inline steps', async () => {
   const space = await testNamespace();

@@ -1,12 +1,11 @@
 // The order and the content of a worker's requests, with a scripted gateway and a stopped clock.
-import { EventEmitter } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 
 import { expect, onTestFinished, test, vi } from 'vitest';
 
 import { Gateways } from '../dist/gateways.js';
 import { PawlError } from '../dist/index.js';
-import { serve } from '../dist/worker/service.js';
+import { Service } from '../dist/worker/service.js';
 
 interface Request {
   route: string | undefined;
@@ -24,12 +23,12 @@ function start() {
   });
 
   const warnings: string[] = [];
-  const postMessage = ({ message }: { message?: string }) => message && warnings.push(message);
-  const port = Object.assign(new EventEmitter(), { postMessage });
+  const post = ({ message }: { message?: string }) => message && warnings.push(message);
   const options = { urls: [], namespace: 'shop', token: 'token', types: ['a'], slots: 4 };
-  void serve(options as never, port as never);
+  const service = new Service(options as never, post as never, () => false);
+  void service.run();
   onTestFinished(() => {
-    port.emit('close');
+    service.close();
     send.mockRestore();
     vi.useRealTimers();
   });
@@ -44,8 +43,8 @@ function start() {
       await setImmediate();
     },
     async complete(fence: string, members = '', turn?: string) {
-      const ending = { outcome: 'completed', members, turn };
-      port.emit('message', { kind: 'ended', endings: [[fence, ending]] });
+      const ending = { outcome: 'completed', members, turn } as const;
+      service.receive({ kind: 'ended', fence, ending });
       await setImmediate();
     },
   };

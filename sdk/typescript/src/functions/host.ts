@@ -163,13 +163,21 @@ export class FunctionHost {
 
   /**
    * Resumes a cached function with the result of its step, and adds that turn to the report. If the
-   * report has a turn, `settle` must follow. `at` is the time by the cluster clock.
+   * report has a turn, `settle` must follow. `at` is the time by the cluster clock. `isCopy` means
+   * that the function can have `output` itself.
    */
-  async carry(assigned: Assignment, report: Ending, output: unknown, at: number): Promise<Ending> {
+  async carry(
+    assigned: Assignment,
+    report: Ending,
+    output: unknown,
+    at: number,
+    isCopy = false,
+  ): Promise<Ending> {
     const { run, operation: id = 0 } = assigned;
     const known = this.#entryOf(run);
     if (!known || Buffer.byteLength(report.members) > LARGE_BODY_BYTES) return report;
-    const value = copied(output); // The handler may still hold the original, and change it.
+    // A handler or a middleware may still hold the original, and change it.
+    const value = isCopy ? output : copied(output);
     if (known.isBusy && known.journal && known.journal.lastId < id) {
       // The assignment has overtaken the verdict on the turn that started it.
       await this.#whenReleased(known, VERDICT_WAIT_MS);

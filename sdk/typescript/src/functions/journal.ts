@@ -293,7 +293,9 @@ export class Journal {
 
   #text(events: string[], visible: Visible, uncaught?: number): string {
     const { signals = this.#signals, state = this.#state } = visible;
-    let text = `{"number":${this.turn + 1},"previous":"${this.fence}","events":[${events.join()}]`;
+    // Unlike `join`, concatenation does not copy large arguments.
+    const list = events.reduce((all, each) => (all ? `${all},${each}` : each), '');
+    let text = `{"number":${this.turn + 1},"previous":"${this.fence}","events":[${list}]`;
     if (signals !== this.#signals) text += `,"signals":${signals}`;
     if (state !== this.#state) text += `,${state}`;
     if (this.turn === 0) text += `,"rules":${RULES}`;

@@ -13,7 +13,7 @@ import {
   completed,
   type Ending,
   failed,
-  reportText,
+  reportParts,
   type StreamingStep,
   type WorkerHandler,
 } from '../worker/step.js';
@@ -389,7 +389,7 @@ export class Sandbox {
     let answer: { turn?: string } | undefined;
     try {
       // A revoked step reports too, because its function may wait until it has stopped.
-      const report = reportText(assigned, ending);
+      const report = reportParts(assigned, ending).join('');
       answer = (await this.#simulator.send(`{"request":"report","report":${report}}`)) as Json;
     } catch (error) {
       if (!(error instanceof PawlError) || error.code === 'INVALID') throw error;

@@ -13,6 +13,7 @@ import { checked, milliseconds, type Reject, type Unsupported } from './values.j
 
 const NAME = /^[^/~\p{Control}]{1,128}$/u;
 const SOURCES_MAX = 1000;
+const RETURNS_COPY = Symbol('returnsCopy');
 
 /** Applies to errors with the status 408, 429 or 5xx, and to unexpected exceptions. */
 export interface RetryPolicy {
@@ -207,7 +208,7 @@ export function checkServed(
 
 /** Returns a handler that fails its step if the result would arrive as another value. */
 export function withCheckedResult(name: string, handler: WorkerHandler): WorkerHandler {
-  return async (step) => {
+  const checking: WorkerHandler = async (step) => {
     const result: unknown = await handler(step);
     try {
       return checked(`the result of ${name}`, result);
@@ -216,6 +217,12 @@ export function withCheckedResult(name: string, handler: WorkerHandler): WorkerH
       throw undeliverable(messageOf(error));
     }
   };
+  return Object.assign(checking, { [RETURNS_COPY]: true });
+}
+
+/** Whether the result of a handler is JSON data that no code of the program has seen. */
+export function returnsCopy(handler: WorkerHandler): boolean {
+  return RETURNS_COPY in handler;
 }
 
 type Named<Input, Output> = (string | StepType<Input, Output>) &

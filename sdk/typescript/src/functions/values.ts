@@ -5,7 +5,6 @@ import { changeOf, Warnings } from '../values.js';
 import { type Schema, validated } from '../worker/step.js';
 import type { Json } from './protocol.js';
 
-const SURROGATE = /[\ud800-\udfff]/;
 const PLAIN_DEPTH_MAX = 32;
 
 /** A handler is declared before its worker, whose logger is therefore not known here. */
@@ -66,22 +65,32 @@ function containsExtras(value: unknown): boolean {
 
 /** Returns a copy, or undefined if JSON could change or reject any part of the value. */
 function plainCopy(value: unknown, depth: number): unknown {
-  if (value === null || typeof value === 'boolean') return value;
-  if (typeof value === 'string') return SURROGATE.test(value) ? undefined : value;
+  if (typeof value === 'string') return value.isWellFormed() ? value : undefined;
   if (typeof value === 'number') {
     return Math.abs(value) <= Number.MAX_SAFE_INTEGER ? value + 0 : undefined; // -0 + 0 is 0
   }
-  if (typeof value !== 'object' || depth === PLAIN_DEPTH_MAX || 'toJSON' in value) return undefined;
+  if (value === null || typeof value === 'boolean') return value;
+  return typeof value === 'object' ? containerCopy(value, depth) : undefined;
+}
+
+function containerCopy(value: object, depth: number): unknown {
+  if (depth === PLAIN_DEPTH_MAX || 'toJSON' in value) return undefined;
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === Array.prototype && !hasExtras(value as unknown[])) {
     const items = (value as unknown[]).map((item) => plainCopy(item, depth + 1));
     return items.includes(undefined) ? undefined : items;
   }
   if (prototype !== Object.prototype) return undefined;
-  const copy: Json = {};
-  for (const key of Object.keys(value)) {
-    const member = plainCopy((value as Json)[key], depth + 1);
-    if (member === undefined || key === '__proto__') return undefined;
+
+  // V8 clones an object twice as fast as it builds one member by member.
+  const copy: Json = { ...value };
+  if (Object.getOwnPropertySymbols(copy).length > 0) return undefined;
+  for (const key in copy) {
+    const given = copy[key];
+    const member = plainCopy(given, depth + 1);
+    if (member === undefined) return undefined;
+    if (Object.is(member, given)) continue;
+    if (!Object.hasOwn(copy, key)) return undefined;
     copy[key] = member;
   }
   return copy;

@@ -19,6 +19,7 @@ import {
   type Platform,
   STREAM_TYPE,
   type Transport,
+  UndecodedResponse,
   watch,
 } from '../platform.js';
 import type { ConnectionOptions } from './options.js';
@@ -36,6 +37,7 @@ import {
 const POOL = { keepAlive: true, maxFreeSockets: 4096, timeout: 15_000 };
 /** More than any response of a gateway, and less than the longest string. */
 const RESPONSE_BYTES_MAX = 500 << 20;
+const NEWLINE = 0x0a;
 
 type Options = Pick<ConnectionOptions, 'tls' | 'agent'>;
 
@@ -51,12 +53,9 @@ function whenConnected(socket: Socket, connected: () => void): void {
 }
 
 function responseOf(message: http.IncomingMessage, chunks: Buffer[]): HttpResponse {
-  return {
-    status: message.statusCode ?? 0,
-    text: (chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)).toString(),
-    header: (name) => message.headers[name] as string | undefined,
-    mayBeResent: false,
-  };
+  const bytes = chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks);
+  const header = (name: string): string | undefined => message.headers[name] as string | undefined;
+  return new UndecodedResponse(message.statusCode ?? 0, bytes, header);
 }
 
 function eventBodyOf(message: http.IncomingMessage): EventBody {
@@ -68,12 +67,14 @@ function eventBodyOf(message: http.IncomingMessage): EventBody {
 }
 
 /** Passes on the lines that the last chunk completes, and leaves the rest in `chunks`. */
-function takeLines(chunks: Buffer[], onLine: (line: string) => void): void {
-  if (!chunks.at(-1)?.includes('\n')) return;
-  const all = Buffer.concat(chunks.splice(0));
-  const end = all.lastIndexOf('\n');
-  chunks.push(all.subarray(end + 1));
-  for (const line of all.toString('utf8', 0, end).split('\n')) onLine(line);
+function takeLines(chunks: Buffer[], onLine: (line: Buffer) => void): void {
+  const last = chunks.pop() as Buffer;
+  let start = 0;
+  for (let end; (end = last.indexOf(NEWLINE, start)) >= 0; start = end + 1) {
+    const tail = last.subarray(start, end);
+    onLine(chunks.length === 0 ? tail : Buffer.concat([...chunks.splice(0), tail]));
+  }
+  if (start < last.length) chunks.push(last.subarray(start));
 }
 
 /** Writes a large body piece by piece, so that the caller sees it move. */
@@ -179,7 +180,7 @@ class NodeTransport implements Transport {
         if (hasEvents(request, message.statusCode, message.headers['content-type'])) {
           isSettled = true;
           unwatch();
-          return resolve({ ...responseOf(message, []), events: eventBodyOf(message) });
+          return resolve(Object.assign(responseOf(message, []), { events: eventBodyOf(message) }));
         }
         message.on('data', (chunk: Buffer) => {
           chunks.push(chunk);
@@ -196,7 +197,7 @@ class NodeTransport implements Transport {
           unwatch();
           if (!outgoing.writableEnded) outgoing.destroy(); // The body was rejected early.
           if (isFile(request, message.statusCode, message.headers['pawl-api'])) {
-            resolve({ ...responseOf(message, []), file: Buffer.concat(chunks) });
+            resolve(Object.assign(responseOf(message, []), { file: Buffer.concat(chunks) }));
           } else {
             resolve(responseOf(message, chunks));
           }

@@ -1,28 +1,22 @@
 /** One run of a worker: attaches to the session thread and calls the handlers. */
 import { AsyncResource } from 'node:async_hooks';
-import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 
 import { readBaggage } from '../baggage.js';
 import type { Logger } from '../caller.js';
 import { messageOf, PawlError, StepError } from '../errors.js';
 import type { FunctionHost, TurnReader } from '../functions/host.js';
 import type { TurnPage } from '../functions/protocol.js';
+import { returnsCopy } from '../functions/steps.js';
 import { parse } from '../json.js';
 import type { Token } from '../token.js';
 import type { Schemas } from '../types.js';
 import { Cancellation, checkNotStopped, withCancellation } from './cancellation.js';
 import { withLogFields } from './context.js';
-import { type PolledStep, withInput } from './inputs.js';
+import { stepsOf } from './inputs.js';
 import { appendLine, checkpointText, chunker, type Progress, progressText } from './progress.js';
-import {
-  type FromService,
-  type SentError,
-  serve,
-  type ServiceOptions,
-  type ToService,
-} from './service.js';
+import type { FromService, SentError, ServiceOptions, ToService } from './service.js';
 import { now } from './session.js';
-import { serveOnThread } from './shared-thread.js';
+import { connect, type Link } from './shared-thread.js';
 import {
   type Assigned,
   ASSIGNED,
@@ -146,7 +140,6 @@ export class Runner {
   readonly #served: Served;
   readonly #logger: Logger;
   readonly #slots: number;
-  readonly #port: MessagePort;
   readonly #source: Token;
   /** The context variables of the code that started the worker. Each step starts with a copy. */
   readonly #context = new AsyncResource('pawl.worker');
@@ -158,13 +151,12 @@ export class Runner {
   #requestCount = 0;
   /** The running steps that resume a function. They take no slot from the handlers. */
   #turnCount = 0;
-  #endings: [string, Ending][] = [];
   #leaseUntil = 0;
   #state: 'serving' | 'draining' | 'cancelling' | 'leaving' = 'serving';
   #timer: NodeJS.Timeout | undefined;
   #finish: (error?: Error) => void = () => undefined;
-  #releaseThread: (() => Promise<void>) | undefined;
-  /** Undefined until the first token has been read and the service has started. */
+  /** Both are undefined until the first token has been read and the service has started. */
+  #link: Link | undefined;
   #token: string | undefined;
   #isReadingToken = false;
   #isSourceFailing = false;
@@ -181,8 +173,6 @@ export class Runner {
     };
     this.#logger = logger;
     this.#slots = options.slots;
-    const { port1, port2: port } = new MessageChannel();
-    this.#port = port1;
     this.#source = options.token;
     this.done = new Promise<void>((resolve, reject) => {
       this.#finish = (error) => {
@@ -196,14 +186,9 @@ export class Runner {
       this.#hasStopped = true;
       for (const settle of this.#requests.values()) settle(stopped());
       served.functions.close();
-      port1.close();
-      await this.#releaseThread?.();
+      await this.#link?.close();
     });
-    port1.on('message', (message: FromService) => {
-      this.#receive(message);
-      this.#advance();
-    });
-    this.#start(options, port).catch(this.#finish);
+    this.#start(options).catch(this.#finish);
   }
 
   get state(): 'starting' | 'serving' | 'reconnecting' | 'draining' {
@@ -236,14 +221,17 @@ export class Runner {
     this.#advance();
   }
 
-  async #start(given: RunnerOptions, port: MessagePort): Promise<void> {
+  async #start(given: RunnerOptions): Promise<void> {
     const source = this.#source;
     const token = typeof source === 'string' ? source : await source();
     if (this.#state === 'leaving') return;
     this.#token = token;
     const options = { ...given, token, canRotate: typeof source !== 'string' };
-    if (options.agent) return serve(options, port); // an agent cannot pass to another thread
-    this.#releaseThread = serveOnThread(options, port, this.#finish);
+    // The port is shared, so its events have the context of another worker.
+    this.#link = connect(options, {
+      receive: (message) => this.#context.runInAsyncScope(() => this.#receive(message)),
+      advance: () => this.#context.runInAsyncScope(() => this.#advance()),
+    });
   }
 
   /** The source belongs to this thread, so the service polls on with its token in the meantime. */
@@ -261,7 +249,7 @@ export class Runner {
   }
 
   #send(message: ToService): void {
-    this.#port.postMessage(message);
+    this.#link?.send(message);
   }
 
   #warn(message: string): void {
@@ -272,7 +260,7 @@ export class Runner {
     switch (message.kind) {
       case 'polled':
         this.#leaseUntil = message.leaseUntil;
-        for (const step of message.steps) this.#accept(step);
+        if (message.response) this.#accept(message.fences, message.response);
         this.#revoke(message.revoked);
         return this.#notePoll(undefined);
       case 'unanswered':
@@ -288,7 +276,7 @@ export class Runner {
         return this.#requests.get(sequence)?.(error && received(error), answer);
       }
       case 'settled':
-        return message.verdicts.forEach((verdict) => this.#served.functions.settle(...verdict));
+        return this.#served.functions.settle(message.fence, message.isAccepted);
       case 'warning':
         return this.#warn(message.message);
       case 'rejected':
@@ -302,13 +290,21 @@ export class Runner {
     }
   }
 
-  #accept(step: PolledStep): void {
-    if (step.inputOmitted) return void this.#fetchInput(step);
+  #accept(fences: string[], response: Uint8Array): void {
+    let steps;
     try {
-      this.#waiting.set(step.fence, { assigned: withInput(step), receivedAt: now() });
+      steps = stepsOf(response);
     } catch {
-      this.#warn(`returning a step of the workflow ${step.workflowId}: its input arrived corrupt`);
-      this.#end(step.fence, { outcome: 'returned', members: '' });
+      this.#warn(`returning ${fences.length} steps: an input arrived corrupt`);
+      for (const fence of fences) this.#end(fence, { outcome: 'returned', members: '' });
+      return;
+    }
+
+    const [wanted, receivedAt] = [new Set(fences), now()];
+    for (const assigned of steps) {
+      if (!wanted.has(assigned.fence)) continue;
+      if (assigned.inputOmitted) void this.#fetchInput(assigned);
+      else this.#waiting.set(assigned.fence, { assigned, receivedAt });
     }
   }
 
@@ -354,18 +350,16 @@ export class Runner {
   #advance(): void {
     while (this.#waiting.size > 0 && this.#state !== 'leaving') {
       // A handler may have blocked the loop. Read the revocations that arrived meanwhile.
-      const queued = receiveMessageOnPort(this.#port);
-      if (queued) {
-        this.#receive(queued.message as FromService);
-        continue;
-      }
+      if (this.#link?.receiveNext()) continue;
       const time = now();
       const next = this.#nextWaiting(time);
       if (!next) break;
       const { assigned, receivedAt } = next;
+      const isUnwanted = this.#isUnwanted(next, time);
       this.#waiting.delete(assigned.fence);
-      if (this.#isUnwanted(next, time))
-        this.#end(assigned.fence, { outcome: 'returned', members: '' });
+      // The discarded tables of a `Map` keep their entries until V8's next full collection.
+      Object.assign(next, { assigned: undefined });
+      if (isUnwanted) this.#end(assigned.fence, { outcome: 'returned', members: '' });
       else if (this.#served.functions.isTurn(assigned)) void this.#resume(assigned);
       else void this.#execute(assigned, receivedAt);
     }
@@ -393,7 +387,6 @@ export class Runner {
   #deliver(): void {
     if (this.#isDelivering) return;
     this.#isDelivering = true;
-    this.#flush();
     this.#send({ kind: 'deliver' });
   }
 
@@ -425,7 +418,7 @@ export class Runner {
       ending = running.isDetached ? { outcome: 'detached', members: '' } : completed(output);
       if (assigned.now !== undefined && !running.isDetached && !running.cancelled) {
         const at = assigned.now + Math.floor(now() - receivedAt);
-        ending = await functions.carry(assigned, ending, output, at);
+        ending = await functions.carry(assigned, ending, output, at, returnsCopy(handler));
       }
     } catch (error) {
       running.hasLateFailure = running.cancelled === 'revoked' && provesEffect(error);
@@ -507,16 +500,7 @@ export class Runner {
   }
 
   #end(fence: string, ending: Ending): void {
-    if (this.#endings.push([fence, ending]) > 1) return;
-    // After the promises that are ready now, and before any other handler can block the loop.
-    process.nextTick(() => {
-      this.#flush();
-    });
-  }
-
-  #flush(): void {
-    if (this.#endings.length > 0) this.#send({ kind: 'ended', endings: this.#endings });
-    this.#endings = [];
+    this.#link?.end(fence, ending);
   }
 
   #leave(): void {
@@ -524,7 +508,6 @@ export class Runner {
     this.#state = 'leaving';
     clearTimeout(this.#timer);
     if (this.#token === undefined) return this.#finish();
-    this.#flush();
     this.#send({ kind: 'leave', running: [...this.#running.keys()] });
   }
 }

@@ -12,9 +12,10 @@ import { Gateways, Retries } from '../gateways.js';
 import type { ConnectionOptions } from '../node/options.js';
 import { nodePlatform } from '../node/transport.js';
 import { codesOf, sleep } from '../platform.js';
+import { Exchange } from './exchange.js';
 import type { Progress } from './progress.js';
+import type { EncodedEnding } from './reports.js';
 import { type Polled, Session, type SessionOptions } from './session.js';
-import type { Ending } from './step.js';
 import { Watchdog, type WatchdogOptions } from './watchdog.js';
 
 const DELIVERY_CHECK_MS = 10;
@@ -30,7 +31,7 @@ export interface ServiceOptions extends SessionOptions, Pick<ConnectionOptions, 
 }
 
 export type ToService =
-  | { kind: 'ended'; endings: [fence: string, ending: Ending][] }
+  | { kind: 'ended'; fence: string; ending: EncodedEnding }
   | { kind: 'progress'; fence: string; progress: Progress }
   | { kind: 'chunk'; fence: string; chunk: string }
   | { kind: 'save'; fence: string; sequence: number; value: string }
@@ -42,20 +43,20 @@ export type ToService =
   | { kind: 'deliver' }
   | { kind: 'leave'; running: string[] };
 
+export type ToServices = ToService | { kind: 'open'; options: ServiceOptions } | { kind: 'close' };
+
 /** A `PawlError` in a form that can pass between threads. */
 export interface SentError extends PawlErrorDetails {
   message: string;
   cause: { message: string; code: string | undefined } | undefined;
 }
 
-type Verdict = [fence: string, isAccepted: boolean];
-
 export type FromService =
   | ({ kind: 'polled' } & Polled)
   | { kind: 'revoked'; revoked: string[] }
   | { kind: 'rotated' | 'delivered' | 'left' }
   | { kind: 'answered'; sequence: number; answer?: unknown; error?: SentError }
-  | { kind: 'settled'; verdicts: Verdict[] }
+  | { kind: 'settled'; fence: string; isAccepted: boolean }
   | { kind: 'crashed'; error: Error }
   | { kind: 'warning'; message: string }
   | { kind: 'unanswered' | 'rejected'; error: SentError };
@@ -83,22 +84,24 @@ function identityOf(token: string): string {
   }
 }
 
-/** The workers that this thread serves. */
-const services = new Set<Service>();
-
-class Service {
+export class Service {
   readonly #options: ServiceOptions;
   readonly #post: (message: FromService) => void;
   readonly #gateways: Gateways;
   readonly #retired = new Set<Session>();
-  readonly #verdicts: Verdict[] = [];
+  readonly #hasPeers: () => boolean;
   readonly #watchdog: Watchdog | undefined;
   #current: Session;
   #token: string;
   #interrupt = new AbortController();
   #isDraining = false;
 
-  constructor(options: ServiceOptions, post: (message: FromService) => void) {
+  constructor(
+    options: ServiceOptions,
+    post: (message: FromService) => void,
+    hasPeers: () => boolean,
+  ) {
+    this.#hasPeers = hasPeers;
     this.#options = options;
     this.#post = post;
     this.#gateways = new Gateways(options.urls, nodePlatform(options));
@@ -111,11 +114,10 @@ class Service {
 
   receive(message: ToService): void {
     if (message.kind === 'ended') {
-      for (const [fence, ending] of message.endings) {
-        const session = this.#holder(fence);
-        if (ending.turn && !session.holds(fence)) this.#settle(fence, false);
-        session.end(fence, ending);
-      }
+      const { fence, ending } = message;
+      const session = this.#holder(fence);
+      if (ending.turn && !session.holds(fence)) this.#settle(fence, false);
+      session.end(fence, ending);
     } else if (message.kind === 'progress') {
       this.#holder(message.fence).progress(message.fence, message.progress);
     } else if (message.kind === 'chunk') {
@@ -148,7 +150,8 @@ class Service {
   }
 
   #holder(fence: string): Session {
-    return [...this.#retired].find((session) => session.holds(fence)) ?? this.#current;
+    for (const session of this.#retired) if (session.holds(fence)) return session;
+    return this.#current;
   }
 
   async #answer(sequence: number, request: Promise<unknown>): Promise<void> {
@@ -157,10 +160,8 @@ class Service {
     this.#post({ kind: 'answered', sequence, ...(error ? { error } : { answer }) });
   }
 
-  /** The verdicts of one response pass to the other thread together. */
   #settle(fence: string, isAccepted: boolean): void {
-    if (this.#verdicts.push([fence, isAccepted]) > 1) return;
-    queueMicrotask(() => this.#post({ kind: 'settled', verdicts: this.#verdicts.splice(0) }));
+    this.#post({ kind: 'settled', fence, isAccepted });
   }
 
   close(): void {
@@ -223,7 +224,7 @@ class Service {
     return new Session(this.#options, this.#token, this.#gateways, {
       warn: (message) => this.#post({ kind: 'warning', message }),
       settle: (fence, isAccepted) => this.#settle(fence, isAccepted),
-      hasPeers: () => services.size > 1,
+      hasPeers: this.#hasPeers,
     });
   }
 
@@ -239,8 +240,8 @@ class Service {
   async #finish(session: Session): Promise<void> {
     for (let retries = new Retries(this.#gateways); session.isOpen && session.holdsSteps;) {
       try {
-        const { steps, revoked } = await session.poll(0, true, session.closed);
-        for (const { fence } of steps) session.end(fence, { outcome: 'returned', members: '' });
+        const { fences, revoked } = await session.poll(0, true, session.closed);
+        for (const fence of fences) session.end(fence, { outcome: 'returned', members: '' });
         if (revoked.length > 0) this.#post({ kind: 'revoked', revoked });
         retries = new Retries(this.#gateways);
       } catch (error) {
@@ -258,14 +259,37 @@ class Service {
   }
 }
 
-/** Serves the runner at the other end of the port, until that closes it. */
-export async function serve(options: ServiceOptions, port: MessagePort): Promise<void> {
-  const service = new Service(options, (message) => port.postMessage(message));
-  port.on('message', (message: ToService) => service.receive(message));
-  port.on('close', () => {
-    services.delete(service);
-    service.close();
-  });
-  services.add(service);
-  await service.run();
+/** Serves the workers at the other end of a port. */
+export class Services {
+  readonly #all = new Map<number, Service>();
+  readonly #exchange: Exchange<FromService, ToServices>;
+
+  constructor(port: MessagePort) {
+    // A batch has what all gateways have answered in one iteration of the event loop.
+    this.#exchange = new Exchange(port, setImmediate, (batch) => {
+      for (const [id, message] of batch) this.#receive(id, message);
+    });
+  }
+
+  open(id: number, options: ServiceOptions): void {
+    const post = (message: FromService): void => {
+      this.#exchange.queue(id, message, message.kind === 'polled' ? [message.response] : []);
+    };
+    const run = async (): Promise<void> => {
+      const service = new Service(options, post, () => this.#all.size > 1);
+      this.#all.set(id, service);
+      await service.run();
+    };
+
+    // An unhandled rejection would end the thread, and with it the other workers.
+    run().catch((error: unknown) => post({ kind: 'crashed', error: error as Error }));
+  }
+
+  #receive(id: number, message: ToServices): void {
+    if (message.kind === 'open') return this.open(id, message.options);
+    if (message.kind !== 'close') return this.#all.get(id)?.receive(message);
+
+    this.#all.get(id)?.close();
+    this.#all.delete(id);
+  }
 }

@@ -9,16 +9,10 @@ import { type Assignment, RULES } from '../functions/protocol.js';
 import { type Attempt, type Gateways, Retries } from '../gateways.js';
 import { type HeaderMap, LARGE_BODY_BYTES, sleep } from '../platform.js';
 import type { Schemas } from '../types.js';
-import { parseFetched, parsePoll, type PolledStep } from './inputs.js';
+import { type Outline, parseFetched, parsePoll } from './inputs.js';
 import type { Progress } from './progress.js';
-import {
-  type Ending,
-  failed,
-  finalError,
-  reportText,
-  stoppedReport,
-  undeliverable,
-} from './step.js';
+import { type EncodedEnding, type Report, reportsBody } from './reports.js';
+import { failed, finalError, stoppedReport, undeliverable } from './step.js';
 import { Streams } from './streams.js';
 
 const LEASE_MS_DEFAULT = 10_000;
@@ -46,8 +40,10 @@ export interface SessionOptions {
 }
 
 export interface Polled {
-  /** Only those that are new. */
-  steps: PolledStep[];
+  /** The steps that are new. */
+  fences: string[];
+  /** The response that has those steps, if there are any. It can also have others. */
+  response: Uint8Array | undefined;
   revoked: string[];
   leaseUntil: number;
 }
@@ -67,7 +63,7 @@ interface Held {
   type: string;
   workflowId: string;
   /** Set once the step has ended and awaits the acknowledgement of its report. */
-  ending?: Ending;
+  ending?: EncodedEnding | undefined;
   awaitsVerdict?: boolean;
   replaced?: boolean;
   revoked?: boolean;
@@ -91,7 +87,7 @@ function isRejection(error: PawlError | undefined): boolean {
 }
 
 /** Returns a rejected report without a part that may be at fault, if its result needs none. */
-function withoutExtras({ outcome, members, turn }: Ending): Ending | undefined {
+function withoutExtras({ outcome, members, turn }: EncodedEnding): EncodedEnding | undefined {
   if (turn === undefined) return undefined;
 
   // A turn step has no other result than its turn, so it must fail instead.
@@ -216,7 +212,7 @@ export class Session {
       signal,
       isHeartbeat: true,
       parse: parsePoll,
-    })) as Schemas['PollResponse'];
+    })) as Outline;
     const steps = response.steps.filter(
       ({ fence }) => !this.#held.has(fence) && !this.#released.has(fence),
     );
@@ -230,7 +226,13 @@ export class Session {
     for (const fence of revoked) this.#revoke(fence);
     this.#leaseMs = leaseMs;
     this.#leaseUntil = sentAt + leaseMs;
-    return { steps, revoked, leaseUntil: this.#leaseUntil };
+    return {
+      fences: steps.map(({ fence }) => fence),
+      // Only a copy can move to the other thread, because the buffer also has other responses.
+      response: steps.length > 0 ? new Uint8Array(response.bytes) : undefined,
+      revoked,
+      leaseUntil: this.#leaseUntil,
+    };
   }
 
   #revoke(fence: string): void {
@@ -252,9 +254,9 @@ export class Session {
    * A poll ahead of the report delays it in this thread, in the gateway and in the leader, which
    * asks its followers to confirm a poll that arrives without a write.
    */
-  async yieldToReport({ steps }: Polled): Promise<void> {
-    const hasSlowSteps = this.unfinished().length > steps.length;
-    if (steps.length === 0 || hasSlowSteps) return;
+  async yieldToReport({ fences }: Polled): Promise<void> {
+    const hasSlowSteps = this.unfinished().length > fences.length;
+    if (fences.length === 0 || hasSlowSteps) return;
 
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, QUICK_STEP_MS);
@@ -266,7 +268,7 @@ export class Session {
   }
 
   /** Reports how a step ended, if it belongs to this session. */
-  end(fence: string, ending: Ending): void {
+  end(fence: string, ending: EncodedEnding): void {
     const held = this.#held.get(fence);
     if (!held) return;
     if (held.ending) return this.#listener.settle(fence, false); // The watchdog has reported it.
@@ -406,7 +408,7 @@ export class Session {
     return (this.#leaving ??= this.#leave(new Set(running)));
   }
 
-  #post(route: string, body: string, timeoutMs: number, isAnswer?: Recogniser): Attempt {
+  #post(route: string, body: Attempt['body'], timeoutMs: number, isAnswer?: Recogniser): Attempt {
     const [path, headers, signal] = [`${this.#path}/${route}`, this.#headers, this.closed];
     const hasPeers = this.#listener.hasPeers();
     return {
@@ -429,7 +431,10 @@ export class Session {
   }
 
   #release(fence: string, isTurnAccepted = false): void {
-    this.#settle(this.#held.get(fence), isTurnAccepted);
+    const held = this.#held.get(fence);
+    this.#settle(held, isTurnAccepted);
+    // The discarded tables of a `Map` keep their entries until V8's next full collection.
+    if (held) held.ending = undefined;
     this.#held.delete(fence);
     this.#delayed.delete(fence);
     this.#released.add(fence);
@@ -492,15 +497,13 @@ export class Session {
 
   /** Releases the fences that the cluster acknowledges. Returns the error of the request. */
   async #sendReports(reports: Held[]): Promise<PawlError | undefined> {
-    const texts = reports.map((held) => reportText(held, held.ending as Ending));
-    const body = `{"reports":[${texts.join()}]}`;
+    const body = reportsBody(reports as Report[]);
     try {
       const attempt = this.#post('reports', body, REPORT_TIMEOUT_MS, isResultOf(reports));
       const { results } = (await this.#gateways.send(attempt)) as Schemas['ReportsResponse'];
-      for (const [index, { fence, code, detail, retryable, turn }] of results.entries()) {
-        if (code === 'OK' && detail) {
-          this.#listener.warn(`step failed: run=${reports[index]?.run}: ${detail}`);
-        }
+      for (const [index, { fence, run }] of reports.entries()) {
+        const { code, detail, retryable, turn } = results[index] as (typeof results)[number];
+        if (code === 'OK' && detail) this.#listener.warn(`step failed: run=${run}: ${detail}`);
         if (!retryable) this.#release(fence, turn === 'accepted');
       }
       return undefined;
@@ -515,7 +518,7 @@ export class Session {
       if (reports.length > 1) return error; // The caller finds the one that is at fault.
 
       const [rejected] = reports as [Held];
-      const plainer = withoutExtras(rejected.ending as Ending);
+      const plainer = withoutExtras(rejected.ending as EncodedEnding);
       if (plainer) {
         rejected.ending = plainer;
         return this.#sendReports(reports);

@@ -178,19 +178,20 @@ export function invalidInput(detail: string): StepError {
 }
 
 /** How a step ended. `members` is JSON text to append to its report. */
-export interface Ending {
+export interface Ending<Json = string> {
   outcome: 'completed' | 'failed' | 'returned' | 'handed-over' | 'detached' | 'revoked';
-  members: string;
+  members: Json;
   /** The JSON of a turn of a function, whose host waits for the cluster's verdict. */
-  turn?: string;
+  turn?: Json;
 }
 
-export function reportText(
+/** Returns the JSON of a report in pieces. */
+export function reportParts<Json>(
   { fence, run, step }: { fence: string; run: string; step: number },
-  { outcome, members, turn }: Ending,
-): string {
-  const head = JSON.stringify({ fence, run, step, outcome });
-  return `${head.slice(0, -1)}${members}${turn ? `,"turn":${turn}` : ''}}`;
+  { outcome, members, turn }: Ending<Json>,
+): (string | Json)[] {
+  const head = JSON.stringify({ fence, run, step, outcome }).slice(0, -1);
+  return turn ? [head, members, ',"turn":', turn, '}'] : [head, members, '}'];
 }
 
 /** Returns valid Unicode without NUL of at most `size` bytes. */

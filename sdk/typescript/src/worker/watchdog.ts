@@ -39,7 +39,9 @@ export class TurnMarker {
   readonly #note = Buffer.from(this.memory, HEADER_BYTES);
 
   enter({ fence, run, type, members }: Occasion): void {
-    this.#header[SIZE] = this.#note.write(`${fence}\n${run}\n${type}\n${members}`);
+    // Joining the two would copy a large result once more.
+    const start = this.#note.write(`${fence}\n${run}\n${type}\n`);
+    this.#header[SIZE] = start + this.#note.write(members, start);
     Atomics.add(this.#header, COUNT, 1);
   }
 
