@@ -1,7 +1,8 @@
 """Measure pawl as installed, against the last release and one and three Restate nodes.
 
 Three `pawl serve` with default settings run orders of 2 kB through the TypeScript SDK, with random
-IDs, five attributes and 20 namespaces. Restate is omitted unless it is installed.
+IDs, five attributes and 20 namespaces. The part `functions` passes orders of 20 and 200 kB through
+a function instead. Restate is omitted unless it is installed.
 The exit status is 1 only if pawl failed."""
 
 import argparse
@@ -12,6 +13,7 @@ from functools import partial
 from pathlib import Path
 
 import bench_restate
+import production_functions
 import production_pawl
 import production_rivals
 from figures import Figures, alternate, median, table, warm_until_steady
@@ -19,7 +21,8 @@ from harness import BUILD, CURRENT, ROOT, BenchError, build, cluster, last_relea
 from options import add_json, add_number, add_shared
 
 RIVALS = tuple(production_rivals.NODE_COUNTS)
-PARTS = ('pawl', 'statistics', 'release', *RIVALS, 'steps', 'idle', 'growth', 'versions')
+LOADS = ('pawl', 'statistics', 'release', *RIVALS, 'steps')
+PARTS = (*LOADS, 'idle', 'growth', 'versions', 'functions')
 NAMES = {
     'pawl': 'pawl',
     'statistics': 'pawl without statistics',
@@ -124,6 +127,18 @@ def measure_scale(options: argparse.Namespace) -> Figures:
     return ratios
 
 
+def measure_functions(options: argparse.Namespace) -> tuple[dict[str, Figures], Figures]:
+    """Returns the figures of each system and size, and the ratios between the systems."""
+    systems: dict[str, Figures] = {}
+    ratios: Figures = {}
+    for size, medians in production_functions.measure(options).items():
+        job = f'function at {size} kB, {production_functions.OPEN_WORKFLOWS} open'
+        systems |= {f'{NAMES[name]}, {job}': figures for name, figures in medians.items()}
+        compared = compare({name: [figures] for name, figures in medians.items()})
+        ratios |= {f'{job}: {label}': row for label, row in compared.items()}
+    return systems, ratios
+
+
 def describe_setting(options: argparse.Namespace, results: Results) -> list[str]:
     lines = [
         f'all processes on {len(os.sched_getaffinity(0))} cores; {options.concurrency} open '
@@ -143,7 +158,8 @@ def describe(report: Figures) -> str:
     for name, figures in report['systems'].items():
         cpu = ', '.join(f'{part} {us:.0f}' for part, us in figures['cpu_us_per_step'].items())
         latency = f'{figures["p50_ms"]:.0f}/{figures["p99_ms"]:.0f}'
-        systems.append([NAMES[name], figures['runs'], f'{rate(figures):.0f}', latency, cpu])
+        title = NAMES.get(name, name)
+        systems.append([title, figures['runs'], f'{rate(figures):.0f}', latency, cpu])
     ratios = [
         [label, f'{row["ratio"]:.2f}', f'({row["own"]:.1f} / {row["base"]:.1f})']
         for label, row in report['ratios'].items()
@@ -181,14 +197,19 @@ def main(options: argparse.Namespace) -> None:
     run(ROOT / 'scripts' / 'build-typescript')
     results, errors = alternate('', options.runs, choose_systems(options))
     ratios = compare(results)
+    systems = {name: median(results[name]) for name in NAMES if name in results}
     try:
         ratios |= measure_scale(options)
+        if is_chosen(options, 'functions'):
+            function_systems, function_ratios = measure_functions(options)
+            systems |= function_systems
+            ratios |= function_ratios
     except BenchError as error:
         errors['scale'] = [str(error)]
 
     report = {
         'setting': describe_setting(options, results),
-        'systems': {name: median(results[name]) for name in NAMES if name in results},
+        'systems': systems,
         'ratios': ratios,
         'failed': errors,
     }

@@ -31,7 +31,7 @@ def describe_restate(options: argparse.Namespace, system: str) -> str:
     return f'version {version}, partitions: {partitions(options, system)}, no attributes'
 
 
-def measure_restate(options: argparse.Namespace, system: str) -> Figures:
+def measure_restate(options: argparse.Namespace, system: str, **more: object) -> Figures:
     # The scripts must be next to the modules that they import.
     for each in (HERE / 'job.mjs', HERE.parent / 'rivals' / 'restate' / 'production.mjs'):
         shutil.copy(each, bench_restate.INSTALLED)
@@ -39,7 +39,7 @@ def measure_restate(options: argparse.Namespace, system: str) -> Figures:
 
     node_count = NODE_COUNTS[system]
     with bench_restate.started(partitions(options, system), node_count, **SETTINGS) as restate:
-        settings = {'ports': restate.ingress_ports, 'handlerPort': restate.handler_port}
+        settings = {'ports': restate.ingress_ports, 'handlerPort': restate.handler_port, **more}
         job = Job(script, restate.directory, options, settings, {'RESTATE_LOGGING': 'ERROR'})
         with job.worker() as worker:
             restate.register()

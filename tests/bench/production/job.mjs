@@ -10,7 +10,9 @@ export const role = process.argv[2];
 export const settings = JSON.parse(process.argv[3]);
 
 const LIGHT_CONCURRENCY = 16;
-const LINES_PER_ORDER = 11; // makes an order about 2 kB
+const LINE_BYTES = 152;
+// By default, an order has about 2 kB.
+const LINES_PER_ORDER = settings.orderBytes ? Math.round(settings.orderBytes / LINE_BYTES) : 11;
 const COUNTRIES = 'DE DE DE US US FR GB CH AT NL IT ES PL SE JP BR'.split(' ');
 const CHANNELS = ['web', 'web', 'app', 'store'];
 const WORDS = `steel oak linen copper glass cotton wool ceramic red blue green black white small
@@ -45,11 +47,20 @@ function makeOrder(orderId) {
 }
 
 /** The first step adds to its input, the second returns a new order, and the last a receipt. */
-export const steps = {
+const usualSteps = {
   enrich: (order) => ({ ...order, risk: { score: below(100), check: randomUUID() } }),
   quote: (order) => ({ ...makeOrder(order.orderId), risk: order.risk }),
   receipt: (order) => ({ receipt: randomUUID(), orderId: order.orderId, risk: order.risk }),
 };
+
+/** With `orderBytes`, every step returns the whole order, and so does the workflow. */
+const passingSteps = {
+  enrich: usualSteps.enrich,
+  quote: (order) => ({ ...order, total: below(200000) / 100 }),
+  receipt: (order) => ({ ...order, receipt: randomUUID() }),
+};
+
+export const steps = settings.orderBytes ? passingSteps : usualSteps;
 
 /**
  * Runs the load. `execute(namespace, order)` starts a workflow with the order's ID, and returns
@@ -88,7 +99,8 @@ export async function load(execute) {
   }
 
   // Every workflow of the light load finishes first, so no part of a server is still starting.
-  await keepOpen(LIGHT_CONCURRENCY, () => started < settings.lightRuns);
+  const lightConcurrency = Math.min(LIGHT_CONCURRENCY, settings.concurrency);
+  await keepOpen(lightConcurrency, () => started < settings.lightRuns);
   await keepOpen(settings.concurrency, () => started < settings.lightRuns + settings.runs);
 
   let isMeasuring = settings.seconds > 0;
