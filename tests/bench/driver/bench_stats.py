@@ -7,8 +7,19 @@ import time
 import urllib.request
 from typing import Any
 
+import attribute_costs
 from figures import report
-from harness import NAMESPACE, PAWL, BenchError, Cluster, background, build, cluster, cpu_seconds
+from harness import (
+    BUILD,
+    NAMESPACE,
+    PAWL,
+    BenchError,
+    Cluster,
+    background,
+    build,
+    cluster,
+    cpu_seconds,
+)
 from options import add_json, add_shared
 
 DEADLINE_SECONDS = 60
@@ -21,6 +32,9 @@ ratio {ratio:.2f}
   CPU us/step: reader {reader_cpu_us_per_step:.1f}, servers {servers_cpu_us_per_step:.1f}
 the same load while the reader follows
   {followed_steps_per_s:.0f} steps/s; the reader was current {catch_up_ms:.0f} ms after the load"""
+ATTRIBUTES_REPORT = """\
+CPU us/run of three readers: {indexed_cpu_us_per_run:.1f} with five attributes, \
+{plain_cpu_us_per_run:.1f} without"""
 
 
 def wait_current(url: str, token: str) -> Any:
@@ -77,10 +91,17 @@ def measure(nodes: Cluster, options: argparse.Namespace) -> dict[str, float]:
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     add_shared(parser, concurrency=64, seconds=4, payload=200)
+    parser.add_argument('--attributes', action='store_true',
+                        help='measure the cost of attributes instead')
     add_json(parser)
 
 
 def main(options: argparse.Namespace) -> None:
+    if options.attributes:
+        build('programs')
+        report(options, attribute_costs.measure(BUILD, options.seconds), ATTRIBUTES_REPORT)
+        return
+
     build('programs', 'steps')
     with cluster() as nodes:
         figures = measure(nodes, options)

@@ -10,6 +10,7 @@ import socket
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -240,6 +241,11 @@ def cpu_seconds(pid: int) -> float:
     """Returns the CPU time that the running threads of a process have used."""
     tasks = Path(f'/proc/{pid}/task').iterdir()
     return sum(int((task / 'schedstat').read_text().split()[0]) for task in tasks) / 1e9
+
+
+def precise_cpu_seconds(pid: int) -> float:
+    """Like cpu_seconds, but includes the threads that have exited."""
+    return time.clock_gettime(~pid << 3 | 2)  # the clock that clock_getcpuclockid(3) returns
 
 
 def bytes_written(pid: int) -> int:
