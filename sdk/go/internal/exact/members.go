@@ -96,12 +96,7 @@ func (w *walker) token() []byte {
 	switch first {
 	case '{', '}', '[', ']':
 	case '"':
-		for ; end < len(text) && text[end] != '"'; end++ {
-			if text[end] == '\\' {
-				end++
-			}
-		}
-		end++
+		end = stringEnd(text, start)
 	default:
 		for end < len(text) && !endsLiteral(text[end]) {
 			end++
@@ -111,6 +106,17 @@ func (w *walker) token() []byte {
 		return []byte("}")
 	}
 	return text[start:end]
+}
+
+// stringEnd returns the position after the string that starts at text[at]. That is beyond the text
+// if the string is not closed.
+func stringEnd(text []byte, at int) int {
+	for at++; at < len(text) && text[at] != '"'; at++ {
+		if text[at] == '\\' {
+			at++
+		}
+	}
+	return at + 1
 }
 
 func endsLiteral(char byte) bool { return char <= ' ' || char == ',' || char == ']' || char == '}' }

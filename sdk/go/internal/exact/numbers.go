@@ -3,6 +3,7 @@ package exact
 import (
 	"bytes"
 	"fmt"
+	"iter"
 	"math"
 	"strconv"
 	"strings"
@@ -11,13 +12,36 @@ import (
 // A float64 keeps any number with this many digits.
 const safeDigits = 15
 
+// delicateNumbers yields the numbers of a valid JSON text, except short integers other than -0.
+// Every value passes through here, so it does not split the text into tokens.
+func delicateNumbers(text []byte) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		for at := 0; at < len(text); at++ {
+			if text[at] == '"' {
+				at = stringEnd(text, at) - 1
+			} else if start := at; text[at] == '-' || isDigit(text[at]) {
+				isInteger := true
+				for at++; at < len(text) && !endsLiteral(text[at]); at++ {
+					isInteger = isInteger && isDigit(text[at])
+				}
+
+				number := text[start:at]
+				isPlain := isInteger && len(number) <= safeDigits && string(number) != "-0"
+				if !isPlain && !yield(number) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func isDigit(char byte) bool { return char >= '0' && char <= '9' }
+
 // CheckNumbers takes the output of json.Marshal, and rejects a number that pawl would round. pawl
 // stores a number as a 64-bit integer or as a float64.
 func CheckNumbers(text []byte) error {
-	for w := (walker{text: text}); w.at < len(text); {
-		token := w.token()
-		isNumber := token[0] == '-' || (token[0] >= '0' && token[0] <= '9')
-		if isNumber && (len(token) > safeDigits || bytes.ContainsAny(token, "eE")) && !survives(string(token)) {
+	for token := range delicateNumbers(text) {
+		if (len(token) > safeDigits || bytes.ContainsAny(token, "eE")) && !survives(string(token)) {
 			return fmt.Errorf("the number %.40s does not fit into 64 bits; send it as a string", token)
 		}
 	}
@@ -27,13 +51,8 @@ func CheckNumbers(text []byte) error {
 // MayBeRespelled reports whether pawl may store a number of a JSON text in another spelling, such as
 // 9.9 for 9.90. A json.Number or a decimal type can tell the two apart.
 func MayBeRespelled(text []byte) bool {
-	for w := (walker{text: text}); w.at < len(text); {
-		token := w.token()
+	for token := range delicateNumbers(text) {
 		number := bytes.TrimPrefix(token, []byte("-"))
-		if len(number) == 0 || number[0] < '0' || number[0] > '9' {
-			continue
-		}
-
 		isPadded := bytes.IndexByte(number, '.') >= 0 && number[len(number)-1] == '0'
 		isTiny := bytes.HasPrefix(number, []byte("0.0000"))
 		if isPadded || isTiny || bytes.ContainsAny(number, "eE") || string(token) == "-0" {

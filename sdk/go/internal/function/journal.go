@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"sort"
 
 	"pawl.example/pawl/internal/bridge"
@@ -147,6 +148,17 @@ func marshal(value any) []byte {
 	return text
 }
 
+// marshalCommand appends the arguments as they are, because encoding/json would parse them again.
+func marshalCommand(command Event) []byte {
+	arguments := command.Arguments
+	command.Arguments = nil
+	text := marshal(&command)
+	if len(arguments) == 0 {
+		return text
+	}
+	return slices.Concat(text[:len(text)-1], []byte(`,"arguments":`), arguments, []byte("}"))
+}
+
 func (d *draft) addInput(input *Event, isOwn bool) {
 	reference := struct {
 		Input  string `json:"input"`
@@ -163,7 +175,7 @@ func (d *draft) addInput(input *Event, isOwn bool) {
 // pack moves commands into a turn while it has space. The first command always fits.
 func (j *journal) pack(d *draft) error {
 	for ; len(j.unsent) > 0; j.unsent = j.unsent[1:] {
-		text := marshal(j.unsent[0])
+		text := marshalCommand(*j.unsent[0])
 		if d.commands == commandsMax || (d.commands > 0 && len(d.events)+len(text) > turnBytesMax) {
 			return nil
 		}

@@ -97,6 +97,9 @@ func renamesInReceived(value any, recorded json.RawMessage) []rename {
 	if origin.IsUntyped() || !exact.TraitsOf(reflect.TypeOf(value)).HasStruct {
 		return nil
 	}
+	if !exact.MayHaveUnknownMember(recorded, reflect.TypeOf(value)) {
+		return nil // Every finding starts with such a member.
+	}
 	other, _ := Decode[any](recorded)
 
 	var suspected, confirmed renameSearch
