@@ -47,6 +47,9 @@ public final class Json {
   /** Replaces each half of a character with U+FFFD. Returns the same array if there is none. */
   public static byte[] repair(byte[] json) {
     String text = new String(json, UTF_8);
+    if (!text.contains("\\ud") && !text.contains("\\uD")) {
+      return json; // This search is far quicker than that of the pattern.
+    }
     String repaired =
         ESCAPE
             .matcher(text)

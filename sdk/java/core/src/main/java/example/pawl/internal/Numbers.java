@@ -31,7 +31,7 @@ public final class Numbers {
   /** Returns the text, or throws if pawl would round one of its numbers. */
   public static byte[] requireExact(byte[] json) throws IOException {
     for (Numbers numbers = new Numbers(json); numbers.next(); ) {
-      if (!numbers.isShortInteger() && !survives(numbers.text())) {
+      if (!survives(numbers.text())) {
         throw new IOException(
             "the number "
                 + numbers.text()
@@ -56,12 +56,7 @@ public final class Numbers {
 
   /** Returns whether every number is an integer that pawl stores as it is written. */
   public static boolean hasOnlyIntegers(byte[] json) {
-    for (Numbers numbers = new Numbers(json); numbers.next(); ) {
-      if (!numbers.isShortInteger()) {
-        return false;
-      }
-    }
-    return true;
+    return !new Numbers(json).next();
   }
 
   private static byte[] withPlainIntegers(byte[] json) {
@@ -105,30 +100,48 @@ public final class Numbers {
     }
   }
 
-  /** Moves to the next number outside of a string. */
+  /** Moves to the next number outside of a string that is not a short integer. */
   private boolean next() {
-    boolean isInString = false;
-    for (start = end; start < json.length; start += json[start] == '\\' ? 2 : 1) {
-      byte first = json[start];
-      isInString ^= first == '"';
-      if (!isInString && (first == '-' || (first >= '0' && first <= '9'))) {
-        end = start;
-        while (end < json.length && "0123456789.eE+-".indexOf(json[end]) >= 0) {
+    for (int at = end; at < json.length; ) {
+      if (json[at] == '"') {
+        at = stringEnd(at);
+      } else if (json[at] == '-' || isDigit(json[at])) {
+        start = at;
+        do {
+          at++;
+        } while (at < json.length && isDigit(json[at]));
+
+        end = at;
+        while (end < json.length && (isDigit(json[end]) || isSymbolOfNumber(json[end]))) {
           end++;
         }
-        return true;
+        if (end > at || end - start > SAFE_DIGITS) {
+          return true;
+        }
+      } else {
+        at++;
       }
     }
     return false;
   }
 
-  private boolean isShortInteger() {
-    for (int i = start + 1; i < end; i++) {
-      if (!Character.isDigit(json[i])) {
-        return false;
-      }
+  private int stringEnd(int quote) {
+    int at = quote + 1;
+    while (at < json.length && json[at] != '"') {
+      at += json[at] == '\\' ? 2 : 1;
     }
-    return end - start <= SAFE_DIGITS;
+    return at + 1;
+  }
+
+  private static boolean isDigit(byte character) {
+    return character >= '0' && character <= '9';
+  }
+
+  private static boolean isSymbolOfNumber(byte character) {
+    return switch (character) {
+      case '.', 'e', 'E', '+', '-' -> true;
+      default -> false;
+    };
   }
 
   private String text() {

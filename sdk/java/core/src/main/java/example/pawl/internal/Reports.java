@@ -5,7 +5,6 @@ import example.pawl.StepEffect;
 import example.pawl.StepException;
 import example.pawl.internal.Task.End;
 import example.pawl.internal.function.Defects;
-import java.io.ByteArrayOutputStream;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.util.ByteArrayBuilder;
 import tools.jackson.databind.JsonNode;
 
 /** Delivers the results of one session. Only an acknowledgement releases a fence. */
@@ -192,7 +192,7 @@ final class Reports {
   }
 
   private static byte[] encode(List<Task> batch) {
-    ByteArrayOutputStream body = new ByteArrayOutputStream(512 * batch.size());
+    ByteArrayBuilder body = new ByteArrayBuilder(512 * batch.size());
     try (JsonGenerator out = Json.MAPPER.createGenerator(body)) {
       out.writeStartObject();
       out.writeArrayPropertyStart("reports");

@@ -133,11 +133,11 @@ final class Task {
     out.writeStringProperty("outcome", end.text);
     if (end == End.COMPLETED || end == End.FAILED) {
       out.writeName(end == End.COMPLETED ? "output" : "error");
-      out.writeRawValue(new String(value, UTF_8));
+      new RawJson(value).writeTo(out);
     }
     if (turn != null) {
       out.writeName("turn");
-      out.writeRawValue(new String(turn.json(), UTF_8));
+      new RawJson(turn.json()).writeTo(out);
     }
     out.writeEndObject();
   }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
@@ -13,13 +12,16 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.util.ByteArrayBuilder;
 import tools.jackson.core.util.JsonGeneratorDelegate;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
@@ -76,8 +78,13 @@ public record Mapper(JsonMapper mapper) {
     }
   }
 
-  /** A class that the mapper writes property by property. Extras come from an any-getter. */
-  record Bean(List<Property> properties, boolean keepsExtras) {}
+  /**
+   * A class that the mapper writes property by property. Extras come from an any-getter.
+   *
+   * @param plainProperties Those that are not unwrapped, by name.
+   */
+  record Bean(
+      List<Property> properties, Map<String, Property> plainProperties, boolean keepsExtras) {}
 
   /** The receiver of a value. An expression would compare the string of a number as text. */
   enum Reader {
@@ -86,7 +93,7 @@ public record Mapper(JsonMapper mapper) {
   }
 
   byte[] write(@Nullable Object value) throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    ByteArrayBuilder bytes = new ByteArrayBuilder(); // It grows without copying.
     try (JsonGenerator out = new FiniteNumbers(mapper.createGenerator(bytes))) {
       mapper.writeValue(out, value);
     } catch (JacksonException | IllegalArgumentException e) {
@@ -173,7 +180,11 @@ public record Mapper(JsonMapper mapper) {
                       each.getAnnotation(JsonUnwrapped.class))));
       BeanDescription bean =
           context.lazyIntrospectBeanDescription(context.constructType(type)).get();
-      result = new Bean(properties, bean.findAnyGetter() != null);
+      Map<String, Property> plain = new HashMap<>();
+      properties.stream()
+          .filter(each -> each.unwrapped() == null)
+          .forEach(each -> plain.put(each.name(), each));
+      result = new Bean(properties, plain, bean.findAnyGetter() != null);
     }
 
     @Override

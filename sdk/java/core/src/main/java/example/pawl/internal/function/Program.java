@@ -299,7 +299,7 @@ public final class Program {
     T value = Values.decode(codec, json, type);
 
     if (json != null && type != Object.class) {
-      List<Renames.Rename> found = Renames.inReceived(codec, Values.parsed(json), value);
+      List<Renames.Rename> found = Renames.inReceived(codec, json, value);
       if (!found.isEmpty()) {
         String caller = Defects.caller();
         noteRenames(found, caller.isEmpty() ? code().source() : caller, subject);

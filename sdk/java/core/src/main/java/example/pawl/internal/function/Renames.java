@@ -2,6 +2,7 @@ package example.pawl.internal.function;
 
 import example.pawl.JsonCodec;
 import example.pawl.internal.codec.Members;
+import example.pawl.internal.codec.UnknownMembers;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -93,7 +94,10 @@ final class Renames {
 
   /** Compares a value with the data from which it was read. */
   static List<Rename> inReceived(JsonCodec codec, JsonNode recorded, @Nullable Object value) {
-    return inArguments(codec, MissingNode.getInstance(), recorded, value);
+    if (!UnknownMembers.mayExist(codec, Values.bytesOf(recorded), value)) {
+      return List.of(); // Every finding starts with such a member.
+    }
+    return inArguments(codec, MissingNode.getInstance(), Values.parsed(recorded), value);
   }
 
   private void visit(String path, JsonNode written, JsonNode recorded, @Nullable Object source) {

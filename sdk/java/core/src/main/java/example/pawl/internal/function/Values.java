@@ -1,13 +1,12 @@
 package example.pawl.internal.function;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import example.pawl.JsonCodec;
 import example.pawl.Outcome;
 import example.pawl.PawlException;
 import example.pawl.internal.Failures;
 import example.pawl.internal.Json;
 import example.pawl.internal.Numbers;
+import example.pawl.internal.RawJson;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -20,7 +19,6 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.LongNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.POJONode;
-import tools.jackson.databind.util.RawValue;
 
 /** Converts between the application's values and the JSON trees of commands and inputs. */
 public final class Values {
@@ -67,7 +65,7 @@ public final class Values {
 
   /** Wraps JSON text in a node that can only be written or decoded, which saves parsing it. */
   static JsonNode unparsed(byte[] json) {
-    return new POJONode(new RawValue(new String(json, UTF_8)));
+    return new POJONode(new RawJson(json));
   }
 
   /** Returns a node that can be inspected, also for an unparsed one. */
@@ -75,9 +73,9 @@ public final class Values {
     return value.isPojo() ? parse(bytesOf(value)) : value;
   }
 
-  private static byte[] bytesOf(@Nullable JsonNode value) {
-    return value instanceof POJONode node && node.getPojo() instanceof RawValue raw
-        ? raw.rawValue().toString().getBytes(UTF_8)
+  static byte[] bytesOf(@Nullable JsonNode value) {
+    return value instanceof POJONode node && node.getPojo() instanceof RawJson raw
+        ? raw.bytes()
         : Json.write(value);
   }
 

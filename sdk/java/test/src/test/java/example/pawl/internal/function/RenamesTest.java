@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import example.pawl.JsonCodec;
 import example.pawl.internal.Json;
 import example.pawl.internal.codec.MappedCodec;
+import example.pawl.internal.codec.UnknownMembers;
 import example.pawl.internal.function.ComparisonTest.Item;
 import example.pawl.internal.function.ComparisonTest.Order;
 import example.pawl.internal.function.ComparisonTest.Sparse;
@@ -14,9 +15,11 @@ import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -27,6 +30,9 @@ class RenamesTest {
   record Aliased(@JsonAlias("amount") int amountCents) {}
 
   record Price(BigDecimal total) {}
+
+  record Basket(
+      List<Price> prices, Map<String, Price[]> byShop, Optional<Price> best, Object note) {}
 
   private static String named(List<Renames.Rename> found) {
     return found.stream()
@@ -78,6 +84,27 @@ class RenamesTest {
     JsonNode recorded = Values.tree(Map.of("amount", 4900));
     Object value = Values.decode(Json.CODEC, recorded, Aliased.class);
     assertEquals("", named(Renames.inReceived(Json.CODEC, recorded, value)));
+  }
+
+  @Test
+  void onlyAnUnknownMemberNeedsTheSearch() throws IOException {
+    Map<String, Boolean> cases =
+        Map.of(
+            "{'prices':[{'total':1},null],'byShop':{'a':[{'total':2}]},'best':{'total':3}}", false,
+            "{'note':{'any':[{'thing':1}]}}", false,
+            "{'note':[[]],'gone':1}", true,
+            "{'prices':[{'total':1},{'gone':1}]}", true,
+            "{'byShop':{'a':[],'b':[{'gone':1}]}}", true,
+            "{'best':{'gone':1}}", true);
+
+    for (Map.Entry<String, Boolean> each : cases.entrySet()) {
+      byte[] json = each.getKey().replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+      Object value = Json.CODEC.read(json, Basket.class);
+      assertEquals(
+          each.getValue(), UnknownMembers.mayExist(Json.CODEC, json, value), each.getKey());
+      assertEquals(
+          each.getValue(), !Renames.inReceived(Json.CODEC, Values.parse(json), value).isEmpty());
+    }
   }
 
   @Test
