@@ -21,7 +21,8 @@ struct tls;
 
 /* The check behind /readyz. */
 struct readiness {
-    struct pawl *probe; /* NULL unless a check is running */
+    struct pawl *probe; /* may be NULL unless a check is running */
+    bool is_probing;
     uint64_t valid_until_ms;
     struct pawl_diag problem; /* its text is "" if the last check passed */
     LIST_OF(struct readiness_wait) waiting;

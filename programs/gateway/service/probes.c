@@ -84,8 +84,13 @@ static void probe_answered(struct pawl_answer *answer, void *user)
     (void)diag_fail(&readiness->problem, PAWL_E_NOT_READY, "%s",
                     is_ready ? "" : pawl_answer_detail(answer));
     readiness->valid_until_ms = is_ready ? loop_now_ms(&gateway->loop) + READY_KEPT_MS : 0;
-    pawl_close(readiness->probe);
-    readiness->probe = NULL;
+    readiness->is_probing = false;
+
+    /* Handshakes cost far more than a probe, so the periodic one keeps connections that work. */
+    if (!is_ready || gateway->config->monitor == NULL) {
+        pawl_close(readiness->probe);
+        readiness->probe = NULL;
+    }
     for (struct readiness_wait *at = readiness->waiting.first; at != NULL; at = at->link.next)
         readiness_reply(at->request);
 }
@@ -93,18 +98,17 @@ static void probe_answered(struct pawl_answer *answer, void *user)
 static enum pawl_error probe_start(struct gateway *gateway, struct pawl_diag *diag)
 {
     struct readiness *readiness = &gateway->readiness;
-    struct pawl *probe = NULL;
-    uint8_t secret[KEY_BYTES];
-    if (readiness->probe != NULL)
+    if (readiness->is_probing)
         return PAWL_OK;
-    randombytes_buf(secret, sizeof secret);
-    TRY(callers_open(&gateway->callers, secret, (struct id128){}, NULL, &probe, diag));
-    const enum pawl_error error = pawl_whoami_async(probe, PROBE_MS, probe_answered, gateway, diag);
-    if (error == PAWL_OK)
-        readiness->probe = probe;
-    else
-        pawl_close(probe);
-    return error;
+    if (readiness->probe == NULL) {
+        uint8_t secret[KEY_BYTES];
+        randombytes_buf(secret, sizeof secret);
+        TRY(callers_open(&gateway->callers, secret, (struct id128){}, NULL, &readiness->probe,
+                         diag));
+    }
+    TRY(pawl_whoami_async(readiness->probe, PROBE_MS, probe_answered, gateway, diag));
+    readiness->is_probing = true;
+    return PAWL_OK;
 }
 
 static void readiness_ended(struct request *request)

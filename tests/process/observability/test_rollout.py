@@ -1,5 +1,7 @@
 """What services share: the shutdown delay, the drain, and the metrics of the process."""
+import os
 import subprocess
+from pathlib import Path
 
 from alerts import PROMTOOL, hooks_start, scrape
 from cluster import Program, Test, listens, wait_until
@@ -71,3 +73,24 @@ def case_the_gateway_keeps_its_metrics_private(test: Test) -> None:
     node.kill()
     wait_until('the outage', lambda: get(monitor, '/readyz')[0] == 503)
     assert gateway.stop() == 0
+
+
+def case_the_gateway_repeats_its_probe_on_one_connection(test: Test) -> None:
+    [node] = test.watched(1).form().nodes
+    monitor = test.unused_address()
+    gateway = Gateway(test, '--monitor', monitor).start()
+
+    def sockets_after(probes: int) -> set[str]:
+        counted = f'pawl_requests_refused_total{{error="UNAUTHENTICATED"}} {probes}\n'
+        wait_until(f'probe {probes}', lambda: counted in node.metrics())
+        links = (os.readlink(path) for path in Path(f'/proc/{gateway.pid}/fd').iterdir())
+        return {link for link in links if link.startswith('socket:')}
+
+    sockets = sockets_after(1)
+    assert len(sockets) == 3, 'two listeners and the connection to the node'
+    assert sockets_after(2) == sockets
+
+    node.pause()
+    wait_until('the outage', lambda: get(monitor, '/readyz')[0] == 503)
+    node.resume()
+    wait_until('readiness', lambda: get(monitor, '/readyz')[0] == 200)
