@@ -18,6 +18,9 @@ enum { POLL_MS = 250, RETRY_MS = 1000, PAGES_PER_COMMIT = 32 };
 /* Each batch rewrites the same rows on every machine, so a busy feed is read less often. */
 enum { BUSY_POLL_MS = 1000, BUSY_EVENT_COUNT = 500 };
 static_assert(2 * BUSY_POLL_MS < PEER_SILENCE_MS, "a pause must not look like a failure");
+/* After that many batches without an event, a waiting read extends the pause. */
+enum { IDLE_BATCH_COUNT = 8, IDLE_TIMEOUT_MS = 900 };
+static_assert(2 * (POLL_MS + IDLE_TIMEOUT_MS) < PEER_SILENCE_MS, "nor must that wait");
 /* A batch ends with the page that exceeds this, so that the publisher can keep several. */
 enum { BATCH_CHANGE_BYTES = 2 << 20 };
 
@@ -29,7 +32,9 @@ struct batch {
     int64_t started_count;           /* of runs */
     struct pawl_answer *run;         /* the last description of a fork */
     char types[FOLD_TYPES_BYTES];
-    uint64_t caught_up_ms; /* 0: the feed has more */
+    char cursor[sizeof(struct progress){}.cursor]; /* from which the last page was read */
+    uint64_t caught_up_ms;                         /* 0: the feed has more */
+    uint64_t empty_count;                          /* of the latest batches that had no event */
     struct feed_progress progress;
     struct pawl_diag *diag;
 };
@@ -83,6 +88,7 @@ static enum pawl_error page_read(struct batch *batch)
     struct progress progress;
     struct pawl_answer *answer = NULL;
     TRY(progress_read(&batch->cache.rows, &progress));
+    memcpy(batch->cursor, progress.cursor, sizeof batch->cursor);
     const struct pawl_events events = {.size = sizeof events,
                                        .after = progress.cursor[0] ? progress.cursor : NULL,
                                        .types = batch->types,
@@ -201,14 +207,33 @@ static bool is_permanent(enum pawl_error error)
            error == PAWL_E_WRONG_CLUSTER || error == PAWL_E_CORRUPT;
 }
 
+/* Returns as soon as there is an event. The next batch reads it again, and reports any error. */
+static void event_await(struct batch *batch)
+{
+    const struct pawl_events events = {.size = sizeof events,
+                                       .after = batch->cursor,
+                                       .types = batch->types,
+                                       .waits = true,
+                                       .timeout_ms = IDLE_TIMEOUT_MS,
+                                       .omit_payloads = true};
+    struct pawl_answer *answer = NULL;
+    (void)pawl_events(batch->reader->pawl, &events, &answer, NULL);
+    pawl_answer_free(answer);
+}
+
 /* Before the pause, this reader is usually further in the feed than a peer, and after it the peer
  * is. coverage_yields_to may need either case to decide. */
-static void batch_await(struct reader *reader, uint64_t last_event_count)
+static void batch_await(struct batch *batch)
 {
-    if (peers_copy(reader))
+    const uint64_t event_count = batch->progress.event_count;
+    batch->empty_count = event_count == 0 ? batch->empty_count + 1 : 0;
+    if (peers_copy(batch->reader))
         return;
-    pause_ms(last_event_count >= BUSY_EVENT_COUNT ? BUSY_POLL_MS : POLL_MS);
-    (void)peers_copy(reader);
+
+    pause_ms(event_count >= BUSY_EVENT_COUNT ? BUSY_POLL_MS : POLL_MS);
+    if (batch->empty_count >= IDLE_BATCH_COUNT)
+        event_await(batch);
+    (void)peers_copy(batch->reader);
 }
 
 enum pawl_error follow_feed(struct reader *reader, struct pawl_diag *diag)
@@ -236,7 +261,7 @@ enum pawl_error follow_feed(struct reader *reader, struct pawl_diag *diag)
             (void)peers_copy(reader);
         } else {
             reader_set_freshness(reader, &batch.caught_up_ms, "");
-            batch_await(reader, batch.progress.event_count);
+            batch_await(&batch);
         }
     }
 }
