@@ -26,7 +26,8 @@ NOT_LOGGED = "AUDIT BACKUP CREDENTIAL_LIST FORMS QUOTAS STEP_CHUNK_GET WHOAMI".s
 
 
 @recipe(Edit(REQUESTS, r"\Z", "X(READ, NOVEL, 255, &schema_novel, NONE, READ)"),
-        reports=("client_schemas.c", "answer_schema.c", "tests/sim", "allowed.c", "read_log.c"))
+        reports=("client_schemas.c", "answer_schema.c", "tests/sim", "allowed.c", "read_log.c",
+                 "wf_query_scope"))
 def requests(tree: Tree) -> Iterator[str]:
     lists = tree.find(r"const \w+_schemas\[] = {([^}]*)}", "proto/messages/*.c")
     yield from missing(tree.find(r"&(schema_\w+)", REQUESTS), " ".join(lists),
@@ -41,6 +42,11 @@ def requests(tree: Tree) -> Iterator[str]:
     reads = tree.find(r"\bX\(READ, (\w+),", REQUESTS)
     yield from missing(reads, tree.text("tests/sim/**/*.c"), "send the read in tests/sim",
                        r"\bREQUEST_{}\b", NOT_SIMULATED)
+
+    bodies = tree.find(r"\bX\(READ, \w+, \d+, &(\w+),", REQUESTS)
+    [scope] = tree.find(r"^.* wf_query_scope\(.*\n((?:[^}].*\n|\n)*)", "workflow/query/query.c")
+    yield from missing(bodies, scope, "read its namespace in wf_query_scope",
+                       exempt=["schema_backup"])  # a backup has all namespaces
 
     public = tree.find(r"\[REQUEST_(\w+)] = &allowed_everything", ALLOWED)
     yield from missing([name for name in reads if name not in public], tree.text(READ_LOG),
