@@ -1,6 +1,7 @@
 /* wf_decide: one switch over the commands. */
 #include <assert.h>
 
+#include "proto/memory/arena_try.h"
 #include "proto/value/handle.h"
 #include "workflow/engine.h"
 #include "workflow/run/commands/batch.h"
@@ -186,6 +187,28 @@ static void decision_reject(struct decide *decide, enum pawl_error error)
         (void)diag_fail(&decision->diag, error, "%s", pawl_error_text(error));
 }
 
+static enum pawl_error decision_make(void *user)
+{
+    struct decide *decide = user;
+    struct decision *decision = decide->decision;
+    const bool has_defect = decide->context->defect != NULL;
+    enum pawl_error error = wf_permit_command(decide);
+    if (error == PAWL_OK && !wf_takes_dense_values(decide))
+        error = wf_command_density_check(decide);
+    if (error == PAWL_OK)
+        error = has_defect ? wf_quarantine(decide) : command_decide(decide);
+    if (error == PAWL_OK && decide->successions != NULL)
+        error = wf_successors_start(decide);
+    if (error == PAWL_OK && !has_defect && !id128_is_none(decide->command->alias))
+        error = wf_request_alias_keep(decide);
+    if (error == PAWL_E_NOT_LOADED && !decide->is_version_quarantined &&
+        !id128_is_none(decide->quarantined))
+        error = wf_quarantine_defer(decide);
+    if (error == PAWL_OK && decide->heavy.wanted == NULL)
+        error = changes_writes(&decide->changes, &decision->writes, &decision->write_count);
+    return error;
+}
+
 enum pawl_error wf_decide(struct engine *engine, const struct view *view,
                           const struct command *command, const struct command_context *context,
                           struct decision *decision_out)
@@ -212,30 +235,22 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
         .zones = {.zones = engine_zones(engine)},
     };
     value_cache_begin(decide.values, context->term, context->index);
-    enum pawl_error error = wf_permit_command(&decide);
-    if (error == PAWL_OK && !wf_takes_dense_values(&decide))
-        error = wf_command_density_check(&decide);
-    if (error == PAWL_OK)
-        error = context->defect == NULL ? command_decide(&decide) : wf_quarantine(&decide);
-    if (error == PAWL_OK && decide.successions != NULL)
-        error = wf_successors_start(&decide);
-    if (error == PAWL_OK && context->defect == NULL && !id128_is_none(command->alias))
-        error = wf_request_alias_keep(&decide);
+    const enum pawl_error error = arena_try(context->arena, decision_make, &decide);
+    if (error == PAWL_E_NO_MEMORY) {
+        value_cache_clear(decide.values); /* a memo may be incomplete */
+        return error;
+    }
     if (error == PAWL_E_NOT_LOADED && decide.is_version_quarantined) {
         *decision_out = (struct decision){.has_reached_quarantine = true};
         return PAWL_OK;
     }
-    if (error == PAWL_E_NOT_LOADED && !id128_is_none(decide.quarantined))
-        error = wf_quarantine_defer(&decide);
     if (decide.heavy.wanted != NULL) {
         decide.heavy.wanted->begun_us = decide.begun_us;
         decide.heavy.wanted->seed = seed;
         *decision_out = (struct decision){.wanted = decide.heavy.wanted};
         return PAWL_OK;
     }
-    if (error == PAWL_OK)
-        error = changes_writes(&decide.changes, &decision.writes, &decision.write_count);
-    if (error == PAWL_E_NOT_LOADED || error == PAWL_E_NO_MEMORY)
+    if (error == PAWL_E_NOT_LOADED)
         return error;
     if (error != PAWL_OK)
         decision_reject(&decide, error);

@@ -18,6 +18,9 @@ void buffer_reset(struct buffer *buffer)
     buffer->is_failed = false;
 }
 
+/* Only proto/memory/arena_try.c sets it. */
+void (*buffer_malloc_failure_handler)(void);
+
 static bool buffer_grow(struct buffer *buffer, size_t needed)
 {
     size_t limit = buffer->limit != 0 ? buffer->limit : BUFFER_BYTES_MAX;
@@ -29,8 +32,11 @@ static bool buffer_grow(struct buffer *buffer, size_t needed)
     if (capacity > limit)
         capacity = limit;
     uint8_t *data = realloc(buffer->data, capacity);
-    if (data == NULL)
+    if (data == NULL) {
+        if (buffer_malloc_failure_handler != NULL)
+            buffer_malloc_failure_handler();
         return false;
+    }
     buffer->data = data;
     buffer->capacity = capacity;
     return true;

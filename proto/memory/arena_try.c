@@ -73,20 +73,28 @@ static bool abandons(const struct arena *arena)
     return is_named && is_in_call;
 }
 
+/* The enclosing calls fail too, whatever the caller of the innermost makes of its error. */
+static void malloc_failure_note(void)
+{
+    for (struct arena_frame *frame = innermost; frame != NULL; frame = frame->outer)
+        if (frame->kind == ARENA_FRAME_CALL)
+            ((struct call *)frame)->has_failed_malloc = true;
+}
+
 static void exhaustion_handle(const struct arena *arena, enum arena_refusal refusal)
 {
-    /* The enclosing calls fail too, whatever the caller of the innermost makes of its error. */
-    for (struct arena_frame *frame = innermost; frame != NULL; frame = frame->outer)
-        if (frame->kind == ARENA_FRAME_CALL && refusal == ARENA_MALLOC_FAILED)
-            ((struct call *)frame)->has_failed_malloc = true;
-
+    if (refusal == ARENA_MALLOC_FAILED)
+        malloc_failure_note();
     if (abandons(arena))
         arena_try_abandon();
 }
 
-__attribute__((constructor)) static void handler_install(void)
+extern void (*buffer_malloc_failure_handler)(void); /* of proto/base/bytes.c */
+
+__attribute__((constructor)) static void handlers_install(void)
 {
     arena_exhaustion_handler = exhaustion_handle;
+    buffer_malloc_failure_handler = malloc_failure_note;
 }
 
 enum pawl_error arena_try(struct arena *arena, enum pawl_error (*call)(void *user), void *user)

@@ -2,8 +2,9 @@
  *
  * 1. The jump skips the rest of every function in between. Whatever they hold outside the arena
  *    must therefore be scoped, with the macros below, or they must run under ARENA_CHECKED.
- * 2. Any other arena still returns NULL. If the reason is a failed malloc and not its limit, the
- *    call continues but fails in the end, so no result depends on the machine's free memory.
+ * 2. Any other arena, and any buffer, still reports its failure. If the reason is a failed malloc
+ *    and not its limit, the call continues but fails in the end, so that no result depends on the
+ *    machine's free memory.
  * 3. Each thread has its own calls. libpawl does not link this file.
  */
 #ifndef PAWL_PROTO_MEMORY_ARENA_TRY_H
@@ -16,7 +17,7 @@
  * nest, and a jump ends only the innermost one. */
 MUST_USE enum pawl_error arena_try(struct arena *arena, enum pawl_error (*call)(void *user),
                                    void *user);
-/* Abandons the innermost call, which must exist, for a lack of memory outside its arena. */
+/* Abandons the innermost call, which must exist, as if its arena were exhausted. */
 [[noreturn]] void arena_try_abandon(void);
 /* Releases what is scoped in all calls of this thread, before another jump leaves them. */
 void arena_try_unwind(void);

@@ -19,6 +19,14 @@ void *__wrap_malloc(size_t size)
     return fails_malloc ? NULL : __real_malloc(size);
 }
 
+void *__real_realloc(void *block, size_t size);
+void *__wrap_realloc(void *block, size_t size);
+
+void *__wrap_realloc(void *block, size_t size)
+{
+    return fails_malloc ? NULL : __real_realloc(block, size);
+}
+
 static struct {
     struct arena own, other;
     struct buffer text;
@@ -108,6 +116,20 @@ static void test_a_failed_malloc_fails_every_enclosing_call(void **)
     assert_true(held.has_continued);
 }
 
+static enum pawl_error append_without_memory(void *)
+{
+    fails_malloc = true;
+    buffer_append(&held.text, "a", 1);
+    fails_malloc = false;
+    return PAWL_OK;
+}
+
+static void test_a_buffer_that_gets_no_memory_fails_the_call(void **)
+{
+    assert_int_equal(arena_try(NULL, append_without_memory, NULL), PAWL_E_NO_MEMORY);
+    assert_true(held.text.is_failed);
+}
+
 static enum pawl_error inner_exhaust(void *arena)
 {
     assert_int_equal(arena_try(&held.other, exhaust, arena), PAWL_E_NO_MEMORY);
@@ -140,6 +162,7 @@ int main(void)
         CASE(test_scoped_objects_are_freed_on_each_way_out),
         CASE(test_checked_code_and_other_arenas_see_their_limit),
         CASE(test_a_failed_malloc_fails_every_enclosing_call),
+        CASE(test_a_buffer_that_gets_no_memory_fails_the_call),
         CASE(test_a_jump_ends_only_the_innermost_call),
         CASE(test_arena_take_frees_its_buffer_before_the_jump),
     };

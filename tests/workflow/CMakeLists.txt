@@ -379,3 +379,17 @@ pawl_heavy(workflow_batch_renewal_test workflow_greed_test workflow_heavy_test
   workflow_human_random_test workflow_renewal_test workflow_soundness_test)
 pawl_test(workflow_members_test SOURCES values/members_test.c support/member_audit.c code/function.c
   support/driver.c ROOMS workflow LIBRARIES support_workflow)
+
+# These tests run once more, with each arena allocation failing in turn (support/exhaustion.c).
+set(wrapped malloc calloc realloc free arena_room_slowly arena_room_for arena_copy arena_next
+  arena_string wf_decide_whole wf_query wf_query_with_reason)
+list(TRANSFORM wrapped PREPEND -Wl,--wrap=)
+set(transcript_args tests/transcripts/workflow)
+foreach(name transcript code_operations code_entities human requests contacts inbox_search slots
+             members doubt effects why_rescue query_incidents)
+  get_target_property(sources workflow_${name}_test SOURCES)
+  pawl_test(workflow_exhaustion_${name}_test SOURCES ${sources} support/exhaustion.c
+    ROOMS workflow LIBRARIES support_workflow ARGS ${${name}_args})
+  target_link_options(workflow_exhaustion_${name}_test PRIVATE ${wrapped})
+  pawl_heavy(workflow_exhaustion_${name}_test)
+endforeach()

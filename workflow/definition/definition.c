@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "proto/memory/arena_try.h"
 #include "proto/value/code_step.h"
 #include "workflow/definition/analysis/acceptance.h"
 #include "workflow/definition/document.h"
@@ -29,13 +30,19 @@ struct reading {
     enum pawl_error (*check)(struct compile *compile); /* only with `findings` */
 };
 
-static enum pawl_error definition_compile(struct bytes value, const struct reading *reading,
-                                          struct definition *definition)
+struct compiling {
+    struct bytes value;
+    const struct reading *reading;
+    struct definition *definition;
+};
+
+static enum pawl_error definition_compile(void *user)
 {
+    const struct compiling *compiling = user;
+    const struct reading *reading = compiling->reading;
+    struct definition *definition = compiling->definition;
     struct compile *compile = ARENA_NEW(&definition->arena, struct compile);
-    definition->value = arena_copy(&definition->arena, value);
-    if (compile == NULL || definition->value.data == NULL)
-        return PAWL_E_NO_MEMORY;
+    definition->value = arena_copy(&definition->arena, compiling->value);
     *compile = (struct compile){
         .definition = definition,
         .arena = &definition->arena,
@@ -62,7 +69,8 @@ static enum pawl_error definition_make(struct bytes value, const struct reading 
     if (definition == NULL)
         return PAWL_E_NO_MEMORY;
     definition->arena.limit = DEFINITION_COMPILED_MAX;
-    enum pawl_error error = definition_compile(value, reading, definition);
+    enum pawl_error error = arena_try(&definition->arena, definition_compile,
+                                      &(struct compiling){value, reading, definition});
     if (error != PAWL_OK && definition->arena.is_past_limit)
         error = diag_fail(reading->diag, PAWL_E_LIMIT,
                           "the compiled definition needs too much memory; the limit is %zu MiB; "

@@ -4,6 +4,7 @@
 
 #include "proto/base/suggestion.h"
 #include "proto/base/utf8.h"
+#include "proto/memory/arena_try.h"
 #include "proto/value/counted.h"
 #include "workflow/expression/data/numeric_string.h"
 
@@ -64,6 +65,7 @@ static struct bytes fix_make(struct arena *arena, const struct expression *expre
 {
     const bool is_whole = expression->text.size <= QUOTE_BYTES;
     struct buffer text = {0};
+    BUFFER_SCOPED(&text);
     size_t at = is_whole ? 0 : edits[0].span.begin;
 
     for (const struct edit *edit = edits; edit < edits + count; edit++) {
@@ -79,7 +81,6 @@ static struct bytes fix_make(struct arena *arena, const struct expression *expre
     const bool is_usable = !text.is_failed && text.size <= FIX_BYTES;
     const struct bytes fix =
         is_usable ? line_of(buffer_bytes(&text), FIX_BYTES, arena) : bytes_of(NULL, 0);
-    buffer_done(&text);
     return fix;
 }
 
@@ -145,6 +146,7 @@ static struct bytes members_list(struct work *work, const struct absence *absenc
         return bytes_of(NULL, 0);
 
     struct buffer names = {0};
+    BUFFER_SCOPED(&names);
     const struct counted list = counted_array(&names);
     for (uint32_t i = 0; i < object.size; i++) {
         const struct bytes name = datum_bytes(object.entries->at[i].key);
@@ -157,7 +159,6 @@ static struct bytes members_list(struct work *work, const struct absence *absenc
 
     const struct bytes members =
         names.is_failed ? bytes_of(NULL, 0) : arena_copy(work->arena, buffer_bytes(&names));
-    buffer_done(&names);
     return members;
 }
 

@@ -1,5 +1,6 @@
 #include "workflow/expression/expression.h"
 
+#include "proto/memory/arena_try.h"
 #include "workflow/expression/data/extent.h"
 #include "workflow/expression/data/large.h"
 #include "workflow/expression/data/memo.h"
@@ -117,6 +118,7 @@ static inline enum pawl_error run(struct machine *machine, const struct expressi
                                   struct datum input, struct bytes *error_out,
                                   struct pawl_diag *diag)
 {
+    ARENA_CHECKED; /* the limit of an expression is a fault of the workflow, or makes it heavy */
     const struct expression_context *context = machine->context;
     const size_t limit = context->arena->limit;
     context->arena->limit = arena_limit(context->arena, context->arena_bytes_max);

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "proto/memory/arena_try.h"
 #include "workflow/expression/builtins/builtin.h"
 #include "workflow/expression/explain.h"
 #include "workflow/expression/machine.h"
@@ -524,6 +525,7 @@ void expression_observe_joins(const struct evaluated *evaluated,
                               const struct expression_context *context,
                               struct join_observer *observer)
 {
+    ARENA_CHECKED; /* observing changes no outcome */
     struct work own = {.arena = context->arena, .checked = 1};
     struct work *work = evaluated->series != NULL ? series_work(evaluated->series) : &own;
     work->fuel = *context->fuel;

@@ -16,6 +16,7 @@
 
 #include "proto/base/array.h"
 #include "proto/base/suggestion.h"
+#include "proto/memory/arena_try.h"
 #include "proto/reasons/details.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/rows/find.h"
@@ -459,6 +460,35 @@ static enum pawl_error page_pack(struct feed *feed, struct id128 cluster, struct
     return query_answer_take(feed->query, begin, answer_out);
 }
 
+struct feed_reading {
+    struct query *query;
+    const struct events_wanted *wanted;
+    const struct events_source *source;
+    struct bytes *answer_out;
+    bool *is_idle_out;
+};
+
+static enum pawl_error feed_read(void *user)
+{
+    const struct feed_reading *reading = user;
+    const struct events_wanted *wanted = reading->wanted;
+    const struct events_source *source = reading->source;
+    struct feed *feed = ARENA_NEW(reading->query->arena, struct feed);
+    feed->query = reading->query;
+    feed->wanted = wanted;
+    feed->cluster = source->cluster;
+    feed->set_back = feed->missing = NOWHERE;
+    TRY(former_read(feed));
+    TRY(place_read(feed, source));
+    TRY(missing_find(feed));
+    TRY(page_fill(feed, source->index));
+    feed->is_full |= source->has_more;
+    const bool has_news = feed->count > 0 || feed->missing != NOWHERE || feed->set_back != NOWHERE;
+    *reading->is_idle_out =
+        !has_news && !feed->is_full && !bytes_equal(wanted->message.after, EVENTS_NOW);
+    return page_pack(feed, source->cluster, reading->answer_out);
+}
+
 enum pawl_error wf_events(struct engine *engine, const struct view *view,
                           const struct events_wanted *wanted, const struct events_source *source,
                           struct arena *arena, struct bytes *answer_out, bool *is_idle_out,
@@ -469,19 +499,6 @@ enum pawl_error wf_events(struct engine *engine, const struct view *view,
                           .arena = arena,
                           .scratch = engine_scratch(engine),
                           .diag = diag};
-    struct feed *feed = ARENA_NEW(arena, struct feed);
-    if (feed == NULL)
-        return PAWL_E_NO_MEMORY;
-    feed->query = &query;
-    feed->wanted = wanted;
-    feed->cluster = source->cluster;
-    feed->set_back = feed->missing = NOWHERE;
-    TRY(former_read(feed));
-    TRY(place_read(feed, source));
-    TRY(missing_find(feed));
-    TRY(page_fill(feed, source->index));
-    feed->is_full |= source->has_more;
-    const bool has_news = feed->count > 0 || feed->missing != NOWHERE || feed->set_back != NOWHERE;
-    *is_idle_out = !has_news && !feed->is_full && !bytes_equal(wanted->message.after, EVENTS_NOW);
-    return page_pack(feed, source->cluster, answer_out);
+    return arena_try(arena, feed_read,
+                     &(struct feed_reading){&query, wanted, source, answer_out, is_idle_out});
 }

@@ -1,6 +1,7 @@
 /* Runs that a filter wants, newest first: a page of them, or how many there are. A page ends with
  * the run behind which the next one goes on; whatever it finds, it looks at so many only.
  */
+#include "proto/memory/arena_try.h"
 #include "workflow/query/scan/answer.h"
 
 #include "proto/value/counted.h"
@@ -203,12 +204,11 @@ enum pawl_error query_find(struct query *query, const struct msg_list *list,
         .search = {.engine = query->engine, .view = query->rows.view, .arena = query->arena},
         .namespace_name = list->namespace_name,
         .has_details = list->has_details};
+    ARENA_SCOPED(&page.row);
     const size_t begin = query->scratch->size;
     if (query->rows.view->scan_back == NULL)
         return diag_fail(query->diag, PAWL_E_UNSUPPORTED, "lists need the view of a snapshot");
     TRY(page_open(query, list, &page));
-    const enum pawl_error error = page_fill(query, &page);
-    arena_done(&page.row);
-    TRY(error);
+    TRY(page_fill(query, &page));
     return page_answer(query, &page, begin, answer_out);
 }

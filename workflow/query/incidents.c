@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "proto/memory/arena_try.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/query/scan/answer.h"
 #include "workflow/query/scan/cause_errors.h"
@@ -250,14 +251,11 @@ enum pawl_error query_incidents(struct query *query, struct bytes body, struct b
     TRY(codec_decode(&schema_incidents, body, query->arena, &wanted, query->diag));
     struct page page;
     TRY(page_open(query, &wanted, &page));
+    ARENA_SCOPED(&page.reader.arena);
     const size_t begin = out->size;
-    enum pawl_error error = PAWL_OK;
-    while (error == PAWL_OK && !page.is_done && page.count < page.limit &&
-           page.looked_at < LOOKED_AT_MAX &&
+    while (!page.is_done && page.count < page.limit && page.looked_at < LOOKED_AT_MAX &&
            (wanted.cause.size > 0 || out->size - begin < CAUSES_BYTES_MAX))
-        error = wanted.cause.size > 0 ? incidents_add(query, &page) : cause_add(query, &page);
-    arena_done(&page.reader.arena);
-    TRY(error);
+        TRY(wanted.cause.size > 0 ? incidents_add(query, &page) : cause_add(query, &page));
     if (out->size > begin)
         TRY(query_answer_take(query, begin, &elements));
     pack_map(out, 2);

@@ -1,6 +1,7 @@
 /* Reads over a view: which run is meant, and which answer is wanted. */
 #include "workflow/query/query.h"
 
+#include "proto/memory/arena_try.h"
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/repairs/repair_options.h"
@@ -563,6 +564,20 @@ static enum pawl_error query_answer(struct query *query, enum request_kind kind,
                      "the engine does not answer this kind of request");
 }
 
+struct asking {
+    struct query *query;
+    enum request_kind kind;
+    struct bytes body, *answer_out;
+    struct id128 *run_out;
+};
+
+static enum pawl_error asking_answer(void *user)
+{
+    const struct asking *asking = user;
+    return query_answer(asking->query, asking->kind, asking->body, asking->answer_out,
+                        asking->run_out);
+}
+
 enum pawl_error wf_query_with_reason(struct engine *engine, const struct view *view, uint32_t level,
                                      enum request_kind kind, struct bytes body, struct arena *arena,
                                      struct bytes *answer_out, struct id128 *run_out,
@@ -575,7 +590,8 @@ enum pawl_error wf_query_with_reason(struct engine *engine, const struct view *v
                           .scratch = scratch,
                           .diag = diag,
                           .level = level};
-    const enum pawl_error error = query_answer(&query, kind, body, answer_out, run_out);
+    const enum pawl_error error =
+        arena_try(arena, asking_answer, &(struct asking){&query, kind, body, answer_out, run_out});
     *reason_out = query.reason;
     return error;
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "proto/base/limits.h"
+#include "proto/memory/arena_try.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/expression/builtins/builtin.h"
 #include "workflow/expression/data/large.h"
@@ -492,6 +493,7 @@ static enum pawl_error outcome(struct work *work, const struct schema_means *mea
 enum pawl_error schema_check(struct bytes schema, const struct schema_means *means,
                              struct pawl_diag *diag)
 {
+    ARENA_CHECKED;
     struct work work = {.arena = means->arena, .fuel = *means->fuel};
     struct hold hold = {
         .work = &work, .root = datum_of_value(schema), .source = schema, .diag = diag};
@@ -520,6 +522,7 @@ enum pawl_error schema_lint(struct bytes schema, const struct schema_means *mean
 enum pawl_error schema_hold(struct bytes schema, struct bytes value,
                             const struct schema_means *means, struct pawl_diag *diag)
 {
+    ARENA_CHECKED;
     struct work work = {.arena = means->arena, .fuel = *means->fuel};
     struct hold hold = {.work = &work,
                         .root = datum_of_value(schema),

@@ -373,10 +373,10 @@ static void each_call_and_each_child_has_its_own_target(void **state)
                  COMMAND("'child', 'id': 3, 'workflow': 'fn', 'timeoutMs': 50"),
          "");
     struct node_elements inputs =
-        node_elements_of(part_at(assigned("w", 0).handout.input, "inputs"));
+        node_elements_of(value_member(assigned("w", 0).handout.input, "inputs"));
     assert_int_equal(inputs.left, 2);
     for (struct bytes input; node_element_next(&inputs, &input);)
-        assert_json(driver_show(string_at(part_at(input, "value"), "workflowId"), ".version"),
+        assert_json(driver_show(string_at(value_member(input, "value"), "workflowId"), ".version"),
                     text("'%d.0.0'", (int)integer_at(input, "id")));
 
     turn("w", RESULT(1) RESULT(2), "");

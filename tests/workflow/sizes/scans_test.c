@@ -418,7 +418,7 @@ static void assert_evaluated(struct msg_batch batch, int64_t count_of_each_kind)
     do {
         struct bytes answer;
         assert_int_equal(evaluate(&batch, &answer), PAWL_OK);
-        struct node_elements results = node_elements_of(part_at(answer, "results"));
+        struct node_elements results = node_elements_of(value_member(answer, "results"));
         assert_in_range(results.left, 0, 3);
         for (struct bytes each; node_element_next(&results, &each);)
             counts[strtol(string_at(each, "example") + 1, NULL, 10) % 3] +=

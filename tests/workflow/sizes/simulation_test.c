@@ -31,7 +31,7 @@ static struct bytes try_ask(const char *members)
 static struct bytes ask(const char *members)
 {
     const struct bytes response = try_ask(members);
-    assert_string_equal(string_at(part_at(response, "error"), "detail"), "");
+    assert_string_equal(string_at(value_member(response, "error"), "detail"), "");
     return response;
 }
 
@@ -53,13 +53,13 @@ static struct bytes start(const char *tasks)
 
 static uint32_t count_at(struct bytes response, const char *key)
 {
-    return node_elements_of(part_at(response, key)).left;
+    return node_elements_of(value_member(response, key)).left;
 }
 
 /* Reports on the first step of a response. */
 static struct bytes answer(struct bytes response, const char *outcome)
 {
-    struct node_elements steps = node_elements_of(part_at(response, "steps"));
+    struct node_elements steps = node_elements_of(value_member(response, "steps"));
     struct bytes step;
     assert_true(node_element_next(&steps, &step));
     return ask(text("'report', 'report': {'run': '%s', 'step': %d, 'fence': '%s', 'outcome': %s}",
@@ -71,7 +71,7 @@ static void assert_advance(const char *members, long long elapsed_ms, bool is_id
 {
     const struct bytes response = ask(text("'advance'%s", members));
     assert_int_equal(integer_at(response, "now") - START_MS, elapsed_ms);
-    assert_int_equal(value_map_is_true(part_at(response, "answer"), BYTES_LITERAL("idle")),
+    assert_int_equal(value_map_is_true(value_member(response, "answer"), BYTES_LITERAL("idle")),
                      is_idle);
 }
 
@@ -101,7 +101,7 @@ static void a_revoked_step_holds_up_its_queue_until_its_report(void **state)
     (void)ask("'start', 'definition': 'd', 'workflowId': 'w', 'onConflict': 'queue'");
     assert_int_equal(count_at(ask("'control', 'workflowId': 'w', 'action': 'cancel'"), "steps"), 0);
 
-    struct node_elements steps = node_elements_of(part_at(first, "steps"));
+    struct node_elements steps = node_elements_of(value_member(first, "steps"));
     struct bytes step;
     assert_true(node_element_next(&steps, &step));
     const struct bytes response = try_ask(
@@ -117,8 +117,8 @@ static void the_worker_serves_any_number_of_step_types(void **state)
         start(text("%s{ z: { call: t1 } }", series("{ a#: { call: t# } }, ", 1, 300)));
     for (int i = 0; i <= 300; i++)
         response = answer(response, "'completed'");
-    assert_string_equal(string_at(part_at(ask("'show', 'workflowId': 'w'"), "answer"), "status"),
-                        "completed");
+    assert_string_equal(
+        string_at(value_member(ask("'show', 'workflowId': 'w'"), "answer"), "status"), "completed");
 }
 
 static void the_clock_skips_expiries_and_never_runs_backwards(void **state)
@@ -162,16 +162,16 @@ static void an_invalid_output_is_a_failure_after_the_effect(void **state)
     assert_advance("", 0, true);
 
     const struct bytes rejected = try_ask("'control', 'workflowId': 'w', 'action': 'retry'");
-    assert_string_not_equal(string_at(part_at(rejected, "error"), "reason"), "");
-    assert_string_equal(string_at(part_at(try_ask("'typo'"), "error"), "reason"), "");
+    assert_string_not_equal(string_at(value_member(rejected, "error"), "reason"), "");
+    assert_string_equal(string_at(value_member(try_ask("'typo'"), "error"), "reason"), "");
 }
 
 static struct bytes first_input(struct bytes response)
 {
-    struct node_elements steps = node_elements_of(part_at(response, "steps"));
+    struct node_elements steps = node_elements_of(value_member(response, "steps"));
     struct bytes step;
     assert_true(node_element_next(&steps, &step));
-    return part_at(step, "input");
+    return value_member(step, "input");
 }
 
 static void workers_and_results_get_large_values_whole(void **)
@@ -186,10 +186,11 @@ static void workers_and_results_get_large_values_whole(void **)
     assert_string_equal(string_at(first_input(started), "rows"), given);
     (void)answer(started, text("'completed', 'output': {'rows': '%s'}", made));
 
-    const struct bytes result = part_at(ask("'result', 'workflowId': 'w'"), "answer");
-    assert_string_equal(string_at(part_at(result, "output"), "rows"), made);
-    const struct bytes shown = part_at(ask("'show', 'workflowId': 'w'"), "answer");
-    assert_true(part_at(part_at(part_at(shown, "output"), "rows"), "$large").size > 0);
+    const struct bytes result = value_member(ask("'result', 'workflowId': 'w'"), "answer");
+    assert_string_equal(string_at(value_member(result, "output"), "rows"), made);
+    const struct bytes shown = value_member(ask("'show', 'workflowId': 'w'"), "answer");
+    assert_true(value_member(value_member(value_member(shown, "output"), "rows"), "$large").size >
+                0);
     assert_advance("", 0, true);
 }
 
@@ -214,8 +215,9 @@ static void the_timeout_of_an_assignment_ends_at_zero(void **state)
         wf_assignment_describe(&step, START_MS, &out);
 
         assert_int_equal(value_check(buffer_bytes(&out), NULL, NULL), PAWL_OK);
-        assert_true(bytes_equal(part_at(buffer_bytes(&out), "timeoutMs"), json(cases[i].timeout)));
-        assert_true(bytes_equal(part_at(buffer_bytes(&out), "checkpoint"), step.checkpoint));
+        assert_true(
+            bytes_equal(value_member(buffer_bytes(&out), "timeoutMs"), json(cases[i].timeout)));
+        assert_true(bytes_equal(value_member(buffer_bytes(&out), "checkpoint"), step.checkpoint));
         buffer_done(&out);
     }
 }

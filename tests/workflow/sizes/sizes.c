@@ -30,11 +30,6 @@ const char *series(const char *pattern, uint32_t first, uint32_t last)
     return kept;
 }
 
-struct bytes part_at(struct bytes map, const char *key)
-{
-    return value_map_part(map, bytes_string(key));
-}
-
 const char *string_at(struct bytes map, const char *key)
 {
     return arena_string(&driven.lasting, value_map_string(map, bytes_string(key)));
@@ -43,7 +38,7 @@ const char *string_at(struct bytes map, const char *key)
 int64_t integer_at(struct bytes map, const char *key)
 {
     int64_t number = 0;
-    assert_true(value_integer(part_at(map, key), &number));
+    assert_true(value_integer(value_member(map, key), &number));
     return number;
 }
 

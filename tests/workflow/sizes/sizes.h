@@ -15,7 +15,6 @@ const char *letters(size_t count);
 /* Repeats the pattern for the numbers from `first` to `last`, which replace each '#'. */
 const char *series(const char *pattern, uint32_t first, uint32_t last);
 
-struct bytes part_at(struct bytes map, const char *key);
 const char *string_at(struct bytes map, const char *key);
 int64_t integer_at(struct bytes map, const char *key);
 /* Returns the content of a JSON string that has no escapes. */

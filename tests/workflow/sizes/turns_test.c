@@ -172,7 +172,7 @@ static void complete_with_letters(uint32_t operation, size_t count)
 static void assert_offered_ids(const char *expected)
 {
     struct node_elements inputs =
-        node_elements_of(part_at(assigned("w", 0).handout.input, "inputs"));
+        node_elements_of(value_member(assigned("w", 0).handout.input, "inputs"));
     const char *ids = "";
     for (struct bytes input; node_element_next(&inputs, &input);)
         ids = text("%s%d,", ids, (int)integer_at(input, "id"));
@@ -212,7 +212,7 @@ static void a_turn_is_offered_2048_inputs(void **state)
     driver_advance_ms(1000);
 
     turn("w", COMMAND("'commit'"), ", 'more': true");
-    const struct bytes inputs = part_at(assigned("w", 0).handout.input, "inputs");
+    const struct bytes inputs = value_member(assigned("w", 0).handout.input, "inputs");
     assert_int_equal(node_elements_of(inputs).left, 2048);
 }
 
@@ -267,7 +267,7 @@ static const char *pages_read(const char *id, uint32_t total)
 
     for (const char *sizes = "";;) {
         const struct bytes answer = world_decide(&driven, &command)->answer;
-        struct node_elements turns = node_elements_of(part_at(answer, "turns"));
+        struct node_elements turns = node_elements_of(value_member(answer, "turns"));
         assert_int_equal(integer_at(answer, "count"), total);
         if (turns.left == 0)
             return sizes;

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "proto/memory/arena_try.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/analysis/counterpart.h"
 #include "workflow/definition/read/node.h"
@@ -286,6 +287,7 @@ enum pawl_error difference_pack(const struct counterparts *tasks, migration_chec
 {
     const struct definition *from = tasks->from;
     struct difference difference = {*tasks, check, user, .arena = arena, .out = out};
+    BUFFER_SCOPED(&difference.list);
     enum pawl_error error = changes_find(&difference);
     list_pack(&difference, "changes");
     for (uint32_t i = 1; i < from->task_count; i++)
@@ -294,6 +296,5 @@ enum pawl_error difference_pack(const struct counterparts *tasks, migration_chec
     list_pack(&difference, "refusals");
     if (difference.list.is_failed)
         error = PAWL_E_NO_MEMORY;
-    buffer_done(&difference.list);
     return error;
 }

@@ -1,5 +1,6 @@
 #include "workflow/definition/calls/elsewhere.h"
 
+#include "proto/memory/arena_try.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/calls/connector.h"
 #include "workflow/definition/read/compile.h"
@@ -111,6 +112,9 @@ static enum pawl_error want(struct compile *compile, struct bytes node, struct b
                             struct bytes catalog)
 {
     struct buffer uri = {.limit = 0}, with = {.limit = 0}, request = {.limit = 0};
+    BUFFER_SCOPED(&uri);
+    BUFFER_SCOPED(&with);
+    BUFFER_SCOPED(&request);
     const struct bytes endpoint = value_map_part(catalog, BYTES_LITERAL("endpoint"));
     const struct bytes who = value_map_part(endpoint, BYTES_LITERAL("authentication"));
     const struct template *arguments = NULL;
@@ -145,9 +149,6 @@ static enum pawl_error want(struct compile *compile, struct bytes node, struct b
                              TEXT_OF(name));
     else if (error == PAWL_OK)
         finding_want(compile->findings, name, buffer_bytes(&request));
-    buffer_done(&uri);
-    buffer_done(&with);
-    buffer_done(&request);
     return error;
 }
 

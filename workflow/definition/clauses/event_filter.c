@@ -1,5 +1,6 @@
 #include "workflow/definition/clauses/event_filter.h"
 
+#include "proto/memory/arena_try.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 #include "workflow/definition/read/compile.h"
@@ -151,11 +152,10 @@ static enum pawl_error attribute_key_add(struct filter_reader *reader,
                                          const struct node_pair *attribute)
 {
     struct buffer text = {.limit = 0};
+    BUFFER_SCOPED(&text);
     struct event_key key = {.name = {NULL, 0}};
     add_attribute(&text, attribute->key);
-    enum pawl_error error = text_keep(reader->compile, &text, &key.text);
-    buffer_done(&text);
-    TRY(error);
+    TRY(text_keep(reader->compile, &text, &key.text));
     TRY(compile_template(reader->compile, attribute->value, PLACE_TASK, &key.expected));
     return key_add(reader, attribute->value, &key);
 }
@@ -287,6 +287,7 @@ enum pawl_error compile_event_filter(struct compile *compile, struct bytes node,
 {
     static const struct key_rule rules[] = {{"with", NULL}, {"correlate", NULL}, {NULL, NULL}};
     struct buffer text = {.limit = 0};
+    BUFFER_SCOPED(&text);
     struct filter_reader reader = {.compile = compile, .filter = filter_out, .text = &text};
     struct bytes with, correlate = value_empty_map;
     *filter_out = (struct event_filter){.key_count = 0};
@@ -305,7 +306,5 @@ enum pawl_error compile_event_filter(struct compile *compile, struct bytes node,
                     sizeof *reader.keys);
     if (reader.keys == NULL)
         return PAWL_E_NO_MEMORY;
-    const enum pawl_error error = parts_read(&reader, with, correlate);
-    buffer_done(&text);
-    return error;
+    return parts_read(&reader, with, correlate);
 }

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "proto/memory/arena_try.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 #include "workflow/definition/read/compile.h"
@@ -428,6 +429,7 @@ enum pawl_error limit_key_fit(struct bytes text, struct arena *arena, struct byt
 enum pawl_error limit_key_of(struct bytes value, struct arena *arena, struct bytes *key_out)
 {
     struct buffer text = {0};
+    BUFFER_SCOPED(&text);
     struct bytes key;
     *key_out = bytes_of(NULL, 0);
     if (value_kind_of(value) == VALUE_NULL)
@@ -436,7 +438,6 @@ enum pawl_error limit_key_of(struct bytes value, struct arena *arena, struct byt
         json_write(value, JSON_COMPACT, &text);
         key = arena_copy(arena, buffer_bytes(&text));
         const bool is_failed = text.is_failed || key.data == NULL;
-        buffer_done(&text);
         if (is_failed)
             return PAWL_E_NO_MEMORY;
     }

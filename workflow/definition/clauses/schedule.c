@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "proto/memory/arena_try.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/time/duration.h"
@@ -205,6 +206,7 @@ static enum pawl_error filters_check(const struct compile *compile, struct bytes
 static enum pawl_error types_write(const struct compile *compile, struct schedule *schedule)
 {
     struct buffer text = {.limit = 0};
+    BUFFER_SCOPED(&text);
     for (uint32_t i = 0; i < schedule->filter_count; i++) {
         const struct bytes type = schedule->filters[i].type;
         buffer_append(&text, ", ", i > 0 ? 2 : 0);
@@ -213,7 +215,6 @@ static enum pawl_error types_write(const struct compile *compile, struct schedul
     }
     schedule->text = arena_copy(compile->arena, buffer_bytes(&text));
     const bool is_failed = text.is_failed || schedule->text.data == NULL;
-    buffer_done(&text);
     return is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
 

@@ -1,5 +1,6 @@
 #include "workflow/definition/clauses/uri.h"
 
+#include "proto/memory/arena_try.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 #include "workflow/definition/read/compile.h"
@@ -135,6 +136,8 @@ enum pawl_error compile_uri(struct compile *compile, struct bytes node, enum exp
 {
     struct bytes text, whole;
     struct buffer resolved = {.limit = 0}, written = {.limit = 0};
+    BUFFER_SCOPED(&resolved);
+    BUFFER_SCOPED(&written);
     TRY(node_want_string(compile, node, "a URI", &text));
     if (uri_has_scheme(text))
         dot_segments_remove(text, &resolved);
@@ -144,8 +147,6 @@ enum pawl_error compile_uri(struct compile *compile, struct bytes node, enum exp
     whole = arena_copy(compile->arena, buffer_bytes(&written));
     if (error == PAWL_OK && (resolved.is_failed || written.is_failed || whole.data == NULL))
         error = PAWL_E_NO_MEMORY;
-    buffer_done(&resolved);
-    buffer_done(&written);
     TRY(error);
     return compile_text(compile, node, whole, place, out);
 }

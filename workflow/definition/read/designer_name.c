@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "proto/base/limits.h"
+#include "proto/memory/arena_try.h"
 
 struct piece {
     const char *text;
@@ -92,6 +93,7 @@ static void piece_append(struct buffer *out, struct piece piece, uint32_t number
 struct bytes designer_name_build(const struct designer_name *name, struct arena *arena)
 {
     struct buffer out = {0};
+    BUFFER_SCOPED(&out);
     buffer_append(&out, name->id.data, name->id.size);
     if (name->form != DESIGNER_NO_BRANCH)
         piece_append(&out, form_piece, name->form);
@@ -100,6 +102,5 @@ struct bytes designer_name_build(const struct designer_name *name, struct arena 
 
     const struct bytes text =
         out.is_failed ? bytes_of(NULL, 0) : arena_copy(arena, buffer_bytes(&out));
-    buffer_done(&out);
     return text;
 }

@@ -1,5 +1,6 @@
 #include "workflow/definition/read/secret.h"
 
+#include "proto/memory/arena_try.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 
@@ -84,6 +85,7 @@ static enum pawl_error secret_make(struct compile *compile, const struct bytes *
                                    struct template *out)
 {
     struct buffer value = {.limit = 0};
+    BUFFER_SCOPED(&value);
     struct template *part = ARENA_NEW(compile->arena, struct template);
     pack_map(&value, 1);
     pack_text(&value, "secret");
@@ -91,7 +93,6 @@ static enum pawl_error secret_make(struct compile *compile, const struct bytes *
     for (size_t i = 0; i < count; i++)
         pack_string(&value, names[i]);
     const struct bytes copy = arena_copy(compile->arena, buffer_bytes(&value));
-    buffer_done(&value);
     if (part == NULL || copy.data == NULL)
         return PAWL_E_NO_MEMORY;
     *part = (struct template){.kind = TEMPLATE_VALUE, .value = copy};
@@ -200,13 +201,13 @@ enum pawl_error compile_files_guard(struct compile *compile, struct bytes name,
 enum pawl_error compile_secret_places(struct compile *compile, struct template *arguments)
 {
     struct buffer places = {.limit = 0}, value = {.limit = 0};
+    BUFFER_SCOPED(&places);
+    BUFFER_SCOPED(&value);
     const uint32_t count = places_add(arguments, &(struct way){.before = NULL}, &places);
     pack_array(&value, count);
     buffer_append(&value, places.data, places.size);
     const struct bytes copy = arena_copy(compile->arena, buffer_bytes(&value));
     const bool is_failed = places.is_failed || copy.data == NULL;
-    buffer_done(&places);
-    buffer_done(&value);
     if (is_failed)
         return PAWL_E_NO_MEMORY;
     return count > 0 ? compile_argument_add(compile, "secrets", copy, arguments) : PAWL_OK;

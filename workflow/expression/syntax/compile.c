@@ -464,7 +464,7 @@ enum pawl_error expression_compile(struct bytes text, const struct expression_na
                          EXPRESSION_BYTES_MAX);
     /* The program keeps views into its text. */
     const struct bytes copy = arena_copy(arena, text);
-    if (copy.size > 0 && copy.data == NULL)
+    if (copy.size != text.size)
         return diag_fail(diag, PAWL_E_LIMIT, "no memory for the expression");
     struct compiler compiler = {.arena = arena, .diag = diag, .text = copy, .names = names};
     return compile(&compiler, bytes_of(copy.data, text.size), expression_out);

@@ -3,6 +3,7 @@
 #include "workflow/query/code/used_functions.h"
 
 #include "proto/base/array.h"
+#include "proto/memory/arena_try.h"
 #include "proto/value/code_step.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
@@ -198,10 +199,9 @@ enum pawl_error query_used_functions(struct query *query, struct bytes namespace
                                      struct bytes *answer_out)
 {
     struct arena row_arena = {.limit = 0};
+    ARENA_SCOPED(&row_arena);
     struct scan scan = {.query = query,
                         .namespace_name = namespace_name,
                         .rows = {.view = query->rows.view, .arena = &row_arena}};
-    const enum pawl_error error = answer_make(&scan, answer_out);
-    arena_done(&row_arena);
-    return error;
+    return answer_make(&scan, answer_out);
 }

@@ -1,5 +1,7 @@
 #include "workflow/query/people/history_visit.h"
 
+#include "proto/memory/arena_try.h"
+
 enum { RECORDS_MAX = 5000 };
 
 static enum pawl_error records_visit(struct query *query, const struct query_run *run,
@@ -36,7 +38,6 @@ enum pawl_error history_visit_run(struct query *query, const struct query_run *r
                                   struct history_visit *visit)
 {
     struct arena scratch = {.limit = 0};
-    const enum pawl_error error = records_visit(query, run, &scratch, visit);
-    arena_done(&scratch);
-    return error;
+    ARENA_SCOPED(&scratch);
+    return records_visit(query, run, &scratch, visit);
 }

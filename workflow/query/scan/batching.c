@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "proto/base/array.h"
+#include "proto/memory/arena_try.h"
 #include "workflow/query/scan/candidates.h"
 #include "workflow/query/scan/descendants.h"
 #include "workflow/query/scan/recovery.h"
@@ -98,6 +99,7 @@ enum pawl_error wf_batch_left(struct engine *engine, const struct view *view,
 {
     struct chase chase = {.search = {.engine = engine, .view = view, .arena = arena},
                           .looked_max = LOOKED_AT_MAX};
+    ARENA_SCOPED(&chase.header);
     struct chased chased;
     if (row->listed_count > 0) {
         *left_out = row->listed_count - progress->done_count - progress->passed_count -
@@ -109,7 +111,6 @@ enum pawl_error wf_batch_left(struct engine *engine, const struct view *view,
     uint64_t count = 0;
     for (bool is_found = true; error == PAWL_OK && is_found; count += is_found)
         error = chase_next(&chase, &chased, &is_found);
-    arena_done(&chase.header);
     *left_out = count;
     *are_more_out = !chase.is_over;
     return error;
@@ -166,6 +167,7 @@ static enum pawl_error is_left(struct chase *chase, struct id128 run, bool *is_l
 {
     const uint8_t act = chase->row->asked.control.act;
     struct arena arena = {.limit = 0};
+    ARENA_SCOPED(&arena);
     const struct changes rows = {.view = chase->search.view, .arena = &arena};
     struct chased above = {.run = run};
     struct run_row row;
@@ -178,7 +180,6 @@ static enum pawl_error is_left(struct chase *chase, struct id128 run, bool *is_l
         if (error == PAWL_OK && memcmp(above.run.byte, run.byte, sizeof run.byte) < 0)
             error = is_wanted(chase, &above, is_left_out);
     }
-    arena_done(&arena);
     return error == PAWL_E_NOT_FOUND || error == PAWL_E_CORRUPT ? PAWL_OK : error;
 }
 
@@ -302,12 +303,10 @@ static enum pawl_error steps_plan(struct planning *planning, const struct batch_
     struct chase chase = {
         .search = {.engine = planning->engine, .view = planning->view, .arena = planning->arena},
         .looked_max = planning->looked_max};
-    enum pawl_error error = chase_begin(&chase, row, first.from);
-    if (error == PAWL_OK)
-        error = row->listed_count > 0 ? list_follow(planning, &chase, first)
-                                      : batch_follow(planning, &chase, first);
-    arena_done(&chase.header);
-    return error;
+    ARENA_SCOPED(&chase.header);
+    TRY(chase_begin(&chase, row, first.from));
+    return row->listed_count > 0 ? list_follow(planning, &chase, first)
+                                 : batch_follow(planning, &chase, first);
 }
 
 enum pawl_error wf_batch_page(struct engine *engine, const struct view *view,

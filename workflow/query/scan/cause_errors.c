@@ -5,6 +5,7 @@
 
 #include "proto/base/array.h"
 #include "proto/base/utf8.h"
+#include "proto/memory/arena_try.h"
 #include "proto/value/counted.h"
 #include "workflow/rows/find.h"
 
@@ -195,8 +196,7 @@ enum pawl_error cause_errors_pack(struct query *query, struct bytes prefix, uint
                                   uint32_t *count_out)
 {
     struct grouping grouping = {.reader.query = query};
-    const enum pawl_error error = groups_pack(query, &grouping, prefix, max, count_out);
-    arena_done(&grouping.reader.arena);
-    arena_done(&grouping.arena);
-    return error;
+    ARENA_SCOPED(&grouping.reader.arena);
+    ARENA_SCOPED(&grouping.arena);
+    return groups_pack(query, &grouping, prefix, max, count_out);
 }

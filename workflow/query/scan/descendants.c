@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "proto/base/array.h"
+#include "proto/memory/arena_try.h"
 #include "workflow/filter/status.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/rows/find.h"
@@ -130,7 +131,11 @@ enum pawl_error descendants_find(const struct changes *rows, struct id128 run, b
 {
     struct run_row row;
     struct arena arena = {.limit = 0};
+    ARENA_SCOPED(&arena);
     struct walk walk = {.arena = &arena, .deletes = deletes, .add = child_add};
+    ARENA_SCOPED(&walk.row_arena);
+    BUFFER_SCOPED(&walk.assignees);
+    BUFFER_SCOPED(&walk.deleted);
     struct bytes found = {NULL, 0};
     walk.rows = (struct changes){.view = rows->view, .arena = &walk.row_arena};
     TRY(find_run(rows, run, &row));
@@ -140,10 +145,6 @@ enum pawl_error descendants_find(const struct changes *rows, struct id128 run, b
     const enum pawl_error error = tree_walk(&walk, !run_status_is_open(row.status), &found);
     *found_out = arena_copy(rows->arena, found);
     *work += walk.work;
-    arena_done(&walk.row_arena);
-    buffer_done(&walk.assignees);
-    buffer_done(&walk.deleted);
-    arena_done(&arena);
     return found_out->size == found.size ? error : PAWL_E_NO_MEMORY;
 }
 
@@ -165,10 +166,10 @@ enum pawl_error children_find(const struct changes *rows, struct id128 parent, u
                         .work_max = work_max,
                         .add = child_list,
                         .children = children};
+    ARENA_SCOPED(&walk.row_arena);
+    BUFFER_SCOPED(&walk.assignees);
     walk.rows = (struct changes){.view = rows->view, .arena = &walk.row_arena};
     const enum pawl_error error = children_add(&walk, parent);
     *work = walk.work;
-    arena_done(&walk.row_arena);
-    buffer_done(&walk.assignees);
     return error;
 }

@@ -1,6 +1,7 @@
 /* The past of a run up to a step, for another run that is to go on from there: its records, walked
  * back from the newest, which the decision could not read by itself. What was undone behind the
  * step is told too: nobody can count on it any more. */
+#include "proto/memory/arena_try.h"
 #include "workflow/query/scan/answer.h"
 
 #include "proto/base/array.h"
@@ -344,10 +345,9 @@ enum pawl_error query_past(struct query *query, const struct query_run *run, str
                                      .last_index = run->row.last_index,
                                      .last_ordinal = run->row.last_ordinal}};
     struct arena scan = {0};
+    ARENA_SCOPED(&scan);
     suggestion_begin(&search.suggestion);
-    const enum pawl_error error = chain_walk(&search, &scan);
-    arena_done(&scan);
-    TRY(error);
+    TRY(chain_walk(&search, &scan));
     TRY(past_complete(&search));
     *answer_out = codec_encode_in(query->arena, &schema_past, &search.past);
     return answer_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;

@@ -1,5 +1,7 @@
 #include "workflow/query/scan/recovery.h"
 
+#include "proto/base/arena_take.h"
+#include "proto/memory/arena_try.h"
 #include "proto/messages/peer_messages.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/control/control.h"
@@ -96,13 +98,21 @@ static bool are_renewable(const struct observer *observer, struct pawl_diag *rea
     return true;
 }
 
-/* Leaves `out` empty if nothing is needed. */
-static enum pawl_error recover(struct decide *decide, struct id128 id, struct buffer *out)
+struct recovering {
+    struct decide *decide;
+    struct id128 run;
+    struct buffer *out; /* stays empty if nothing is needed */
+};
+
+static enum pawl_error recover(void *user)
 {
+    const struct recovering *recovering = user;
+    struct decide *decide = recovering->decide;
+    struct buffer *out = recovering->out;
     struct observer observer = {0};
     struct pawl_diag reason;
     struct run run;
-    TRY(wf_run_load(decide, id, &run));
+    TRY(wf_run_load(decide, recovering->run, &run));
     if (run.row.is_quarantined || run.row.tokens.count == 0)
         return PAWL_OK;
     TRY(wf_run_define(decide, &run));
@@ -139,7 +149,7 @@ static enum pawl_error recover_whole(const struct decide *initial, struct id128 
 
         arena_reset(decide.arena);
         buffer_reset(decide.scratch);
-        error = recover(&decide, id, out);
+        error = arena_try(decide.arena, recover, &(struct recovering){&decide, id, out});
         *work += (uint32_t)(decide.arena->used / BYTES_PER_WORK +
                             (decide.fuel_spent + decide.heavy.fuel_spent) / FUEL_PER_WORK);
         if (decide.heavy.wanted == NULL || decide.heavy.wanted->is_anew)
@@ -192,11 +202,10 @@ enum pawl_error recovery_find(struct engine *engine, const struct changes *rows,
     if (error != PAWL_OK) /* the decision finds any other obstacle by itself */
         failure_pack(&out, error == PAWL_E_LIMIT || arena.is_past_limit);
 
-    *recovered_out = out.size > 0 ? arena_copy(rows->arena, buffer_bytes(&out)) : value_null;
-    const bool is_failed = out.is_failed || recovered_out->data == NULL;
-    buffer_done(&out);
     buffer_done(&scratch);
     arena_done(&arena);
     dispatch_free(no_workers);
-    return is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+    *recovered_out = out.size > 0 || out.is_failed ? arena_take(rows->arena, &out) : value_null;
+    buffer_done(&out);
+    return recovered_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }

@@ -1,5 +1,6 @@
 #include "workflow/query/scan/version_uses.h"
 
+#include "proto/memory/arena_try.h"
 #include "workflow/definition/clauses/task.h"
 #include "workflow/definition/document.h"
 #include "workflow/definition/read/node.h"
@@ -272,6 +273,7 @@ enum pawl_error query_version_uses(struct query *query, struct bytes body, struc
     struct undeploy target;
     struct definition_row row;
     struct scan scan = {.query = query, .target = &target};
+    ARENA_SCOPED(&scan.row_arena);
     TRY(codec_decode(&schema_undeploy, body, query->arena, &target, query->diag));
     enum pawl_error error = version_get(&scan, target.version, &row);
     if (error == PAWL_E_NOT_FOUND) { /* the decision reports that, or repeats its answer */
@@ -280,7 +282,6 @@ enum pawl_error query_version_uses(struct query *query, struct bytes body, struc
     }
     while (error == PAWL_OK && target.stage < UNDEPLOY_SCANNED && scan.work < WORK_MAX)
         error = page_scan(&scan);
-    arena_done(&scan.row_arena);
     TRY(error);
     *answer_out = codec_encode_in(query->arena, &schema_undeploy, &target);
     return answer_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;

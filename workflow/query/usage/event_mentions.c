@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "proto/memory/arena_try.h"
 #include "proto/text/file_id.h"
 #include "workflow/rows/topic.h"
 
@@ -106,13 +107,10 @@ enum pawl_error query_event_mentions(struct query *query, const struct msg_list 
                                      struct bytes *answer_out)
 {
     struct page page = {.is_of_all = list->namespace_name.size == 0, .space = list->namespace_name};
+    BUFFER_SCOPED(&page.mentions);
     if (list->after.size > 0 && !cursor_read(list->after, &page))
         return diag_fail(query->diag, PAWL_E_INVALID, "the cursor of the events is invalid");
 
-    enum pawl_error error = page_read(query, &page);
-    if (error == PAWL_OK)
-        error = page_pack(query, &page, answer_out);
-
-    buffer_done(&page.mentions);
-    return error;
+    TRY(page_read(query, &page));
+    return page_pack(query, &page, answer_out);
 }

@@ -1,22 +1,30 @@
 /* Dry runs of operator commands for queries, so that `why` uses the rules of the engine itself. */
+#include "proto/memory/arena_try.h"
 #include "workflow/run/control/control.h"
 
-static enum pawl_error probe_decide(struct decide *decide, struct command_context *context,
-                                    struct control_probe *probe_out)
+struct probing {
+    struct decide *decide;
+    struct command_context *context;
+    struct control_probe *probe_out;
+};
+
+static enum pawl_error probe_decide(void *user)
 {
+    const struct probing *probing = user;
+    struct decide *decide = probing->decide;
     struct run run;
     TRY(wf_run_load(decide, decide->command->control.run, &run));
-    context->now_us = decide->begun_us =
+    probing->context->now_us = decide->begun_us =
         run.row.ended_us != 0 ? run.row.ended_us : run.row.started_us;
     const enum pawl_error error = wf_control_carry_out(decide, &run);
     if (error != PAWL_E_CONFLICT)
         return error == PAWL_E_NO_MEMORY || error == PAWL_E_CORRUPT ? error : PAWL_OK;
-    *probe_out = (struct control_probe){
+    *probing->probe_out = (struct control_probe){
         .is_rejected = true,
         .reason_name = decide->decision->reason.name,
         .fails_again = run.is_reopened ? wf_has_fault(&run) : run.stopped_by.size > 0,
         .reason = arena_copy(decide->arena, bytes_string(decide->decision->diag.text))};
-    return probe_out->reason.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 enum pawl_error wf_control_probe(struct engine *engine, const struct changes *rows, uint32_t level,
@@ -42,7 +50,8 @@ enum pawl_error wf_control_probe(struct engine *engine, const struct changes *ro
     *probe_out = (struct control_probe){.is_rejected = false};
     if (no_workers == NULL)
         return PAWL_E_NO_MEMORY;
-    const enum pawl_error error = probe_decide(&decide, &context, probe_out);
+    const enum pawl_error error =
+        arena_try(rows->arena, probe_decide, &(struct probing){&decide, &context, probe_out});
     scratch->size = scratch_size;
     dispatch_free(no_workers);
     return error;

@@ -5,6 +5,7 @@
 #include "proto/base/array.h"
 #include "proto/base/random.h"
 #include "proto/base/utf8.h"
+#include "proto/memory/arena_try.h"
 
 enum pawl_error wf_scratch_take(struct decide *decide, size_t begin, struct bytes *bytes_out)
 {
@@ -17,6 +18,14 @@ enum pawl_error wf_scratch_take(struct decide *decide, size_t begin, struct byte
         return PAWL_E_NO_MEMORY;
     *bytes_out = bytes;
     return PAWL_OK;
+}
+
+struct bytes wf_encode(struct decide *decide, const struct schema *schema, const void *message)
+{
+    const struct bytes encoded = codec_encode_in(decide->arena, schema, message);
+    if (encoded.data == NULL)
+        arena_try_abandon();
+    return encoded;
 }
 
 uint64_t wf_random(struct decide *decide)

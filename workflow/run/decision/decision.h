@@ -10,6 +10,8 @@
  * begin. */
 MUST_USE enum pawl_error wf_scratch_take(struct decide *decide, size_t begin,
                                          struct bytes *bytes_out);
+/* Encodes into the arena. A field past its maximum abandons the decision. */
+struct bytes wf_encode(struct decide *decide, const struct schema *schema, const void *message);
 uint64_t wf_random(struct decide *decide);
 /* A fresh id: the command's time, and random bits behind it. */
 struct id128 wf_id_make(struct decide *decide);

@@ -1,6 +1,7 @@
 #include "workflow/run/eval/computation.h"
 
 #include "proto/base/limits.h"
+#include "proto/memory/arena_try.h"
 #include "proto/reasons/doubts.h"
 #include "proto/value/handle.h"
 #include "workflow/definition/clauses/task.h"
@@ -150,11 +151,13 @@ static enum pawl_error run(struct computation *computation, const struct schema_
     return PAWL_E_INTERNAL;
 }
 
-void computations_run(struct computations *computations)
+static enum pawl_error last_run(void *user)
 {
+    struct computations *computations = user;
     struct computation *last = computations->last;
     const struct heavy_budget budget = budget_of(last);
     struct arena work = {.limit = budget.arena_bytes + DEFINITION_COMPILED_MAX};
+    ARENA_SCOPED_CHECKED(&work);
     uint64_t fuel = budget.fuel;
     const struct schema_means means = {
         .arena = &work, .fuel = &fuel, .has_jq_patterns = last->has_jq_patterns};
@@ -166,9 +169,14 @@ void computations_run(struct computations *computations)
         last->error = copy(&computations->arena, result, &last->result);
     else if (last->kind == COMPUTE_SCHEMA || last->error == PAWL_E_LARGE) /* describes the error */
         last->result = arena_copy(&computations->arena, result);
-    if (copy(&computations->arena, last->doubts, &last->doubts) != PAWL_OK)
-        last->error = PAWL_E_NO_MEMORY;
-    arena_done(&work);
+    TRY(copy(&computations->arena, last->doubts, &last->doubts));
+    return last->error;
+}
+
+/* A failed malloc must not pass for the limit of the expression, which would fail the workflow. */
+void computations_run(struct computations *computations)
+{
+    computations->last->error = arena_try(NULL, last_run, computations);
 }
 
 void computations_done(struct computations *computations)

@@ -1,5 +1,6 @@
 #include "workflow/run/eval/heavy.h"
 
+#include "proto/memory/arena_try.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/cache.h"
@@ -138,8 +139,6 @@ static enum pawl_error result_take(struct decide *decide, const struct evaluatio
     zone_uses_add(&decide->zones, &computed->zones);
     heavy->bytes += computed->error == PAWL_OK ? (uint32_t)computed->result.size : 0;
     heavy->fuel_spent += (uint32_t)computed->fuel_spent;
-    if (computed->error == PAWL_E_NO_MEMORY)
-        return computed->error;
     if (computed->error == PAWL_E_LARGE) {
         if (evaluation->large_path != NULL)
             *evaluation->large_path = arena_copy(decide->arena, computed->result);
@@ -170,7 +169,9 @@ enum pawl_error wf_heavy_get(struct decide *decide, const struct evaluation *eva
     }
     heavy->bytes = (uint32_t)bytes;
     TRY(operands_note(decide, wanted));
-    if (evaluation->doubts != NULL && heavy->next->error != PAWL_E_NO_MEMORY) {
+    if (heavy->next->error == PAWL_E_NO_MEMORY)
+        arena_try_abandon();
+    if (evaluation->doubts != NULL) {
         struct bytes doubts = arena_copy(decide->arena, heavy->next->doubts);
         TRY(doubts.size == heavy->next->doubts.size ? PAWL_OK : PAWL_E_NO_MEMORY);
         TRY(doubts_unpack(doubts, decide->arena, evaluation->doubts));
@@ -186,6 +187,8 @@ enum pawl_error wf_heavy_compiled(struct decide *decide, enum computation_kind k
 {
     for (const struct computation *c = decide->context->computed; c != NULL; c = c->next)
         if (c->kind == kind && bytes_equal(c->operands[OPERAND_PROGRAM], program)) {
+            if (c->error == PAWL_E_NO_MEMORY) /* it says nothing about the program */
+                arena_try_abandon();
             *computed_out = c;
             return PAWL_OK;
         }

@@ -5,6 +5,7 @@
  */
 #include "workflow/run/events/listen.h"
 
+#include "proto/memory/arena_try.h"
 #include "proto/messages/peer_messages.h"
 #include "workflow/run/addressing/used_events.h"
 #include "workflow/run/decision/decision.h"
@@ -52,26 +53,25 @@ static enum pawl_error expected_make(struct decide *decide, struct run *run,
 {
     struct buffer *out = decide->scratch;
     struct buffer parts = {.limit = 0};
+    BUFFER_SCOPED(&parts);
     uint32_t count = 0;
-    enum pawl_error error = PAWL_OK;
-    for (size_t i = 0; i < filter->key_count && error == PAWL_OK; i++) {
+    for (size_t i = 0; i < filter->key_count; i++) {
         const struct event_key *key = &filter->keys[i];
         struct bytes value;
         if (key->expected == NULL)
             continue;
         count++;
-        error = wf_render(decide, run, place, key->expected, &value);
-        if (error == PAWL_OK && (value.size > EXPECTED_BYTES_MAX || !wf_answer_add(&parts, value)))
-            error = wf_fault(decide, PROBLEM_EXPRESSION,
-                             "the value that '%.*s' of an event must have is no text, number or "
-                             "boolean, or longer than %d bytes",
-                             (int)key->text.size, (const char *)key->text.data, EXPECTED_BYTES_MAX);
+        TRY(wf_render(decide, run, place, key->expected, &value));
+        if (value.size > EXPECTED_BYTES_MAX || !wf_answer_add(&parts, value))
+            return wf_fault(decide, PROBLEM_EXPRESSION,
+                            "the value that '%.*s' of an event must have is no text, number or "
+                            "boolean, or longer than %d bytes",
+                            (int)key->text.size, (const char *)key->text.data, EXPECTED_BYTES_MAX);
     }
     const size_t begin = out->size;
     pack_array(out, count);
     buffer_append(out, parts.data, parts.size);
-    buffer_done(&parts);
-    TRY(error);
+    out->is_failed |= parts.is_failed;
     return wf_scratch_take(decide, begin, expected_out);
 }
 

@@ -8,6 +8,7 @@
  */
 #include "workflow/run/events/schedule_events.h"
 
+#include "proto/memory/arena_try.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/eval/ask.h"
@@ -256,22 +257,18 @@ static enum pawl_error input_make(struct decide *decide, const struct heard *hea
                                   struct gathering *gathering)
 {
     struct buffer parts = {.limit = 0};
+    BUFFER_SCOPED(&parts);
     const size_t begin = decide->scratch->size;
-    enum pawl_error error = PAWL_OK;
-    for (size_t i = 0; i < gathering->count && error == PAWL_OK; i++) {
-        struct bytes event, value = value_null;
-        error =
-            wf_event_get(decide, heard->place->namespace_name, gathering->events[i].number, &event);
-        if (error == PAWL_OK)
-            error = wf_event_read(decide, heard->schedule->reading, event, &value);
+    for (size_t i = 0; i < gathering->count; i++) {
+        struct bytes event, value;
+        TRY(wf_event_get(decide, heard->place->namespace_name, gathering->events[i].number,
+                         &event));
+        TRY(wf_event_read(decide, heard->schedule->reading, event, &value));
         pack_value(&parts, value);
     }
     pack_array(decide->scratch, (uint32_t)gathering->count);
     buffer_append(decide->scratch, parts.data, parts.size);
-    if (parts.is_failed && error == PAWL_OK)
-        error = PAWL_E_NO_MEMORY;
-    buffer_done(&parts);
-    TRY(error);
+    decide->scratch->is_failed |= parts.is_failed;
     return wf_scratch_take(decide, begin, &gathering->input);
 }
 

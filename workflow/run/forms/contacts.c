@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "proto/memory/arena_try.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/timer_rows.h"
 
@@ -46,10 +47,10 @@ enum pawl_error contact_is_backed(struct changes *rows, const struct credential_
 
     /* A search asks for thousands of contacts, whose issuer's lists could fill its arena. */
     struct arena lists = {0};
+    ARENA_SCOPED(&lists);
     struct credential_row issuer;
     error = codec_decode(&schema_credential_row, value, &lists, &issuer, NULL);
     *is_backed_out = error == PAWL_OK && issued_is_backed(contact, &issuer, now_us);
-    arena_done(&lists);
     return error;
 }
 

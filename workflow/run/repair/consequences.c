@@ -1,5 +1,6 @@
 #include "workflow/run/repair/consequences.h"
 
+#include "proto/base/arena_take.h"
 #include "proto/value/counted.h"
 #include "workflow/time/time.h"
 
@@ -79,8 +80,5 @@ struct bytes wf_consequence_message(struct arena *arena, const struct task *task
     buffer_append(&text, " ", 1);
     buffer_append(&text, words, strlen(words));
 
-    const struct bytes message =
-        text.is_failed ? bytes_of(NULL, 0) : arena_copy(arena, buffer_bytes(&text));
-    buffer_done(&text);
-    return message;
+    return arena_take(arena, &text);
 }

@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "proto/memory/arena_try.h"
 #include "workflow/definition/read/node.h"
 
 enum { SEARCH_DEPTH_MAX = 3, SEARCH_SHAPES_MAX = 2000, FIELDS_SHOWN_BYTES = 100 };
@@ -191,6 +192,7 @@ struct reason_value named_shape(struct arena *arena, const char *key, const stru
     enum { FIELDS_MAX = 12 };
     const uint32_t count = shape->field_count < FIELDS_MAX ? shape->field_count : FIELDS_MAX;
     struct buffer fields = {0};
+    BUFFER_SCOPED(&fields);
     pack_array(&fields, count);
     for (uint32_t i = 0; i < count; i++)
         pack_string(&fields, utf8_cut(shape->fields[i].name, FIELDS_SHOWN_BYTES));
@@ -204,6 +206,5 @@ struct reason_value named_shape(struct arena *arena, const char *key, const stru
                    shape->origin > 1 ? flow->definition->tasks[shape->origin - 1]->name : none),
         named_string("path", path), named_flag("hasMoreFields", count < shape->field_count),
         named_packed("fields", fields.is_failed ? none : buffer_bytes(&fields)));
-    buffer_done(&fields);
     return named_packed(key, described.values);
 }

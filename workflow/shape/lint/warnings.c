@@ -1,5 +1,6 @@
 #include "workflow/shape/lint/warnings.h"
 
+#include "proto/memory/arena_try.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/analysis/uncorrelated.h"
 #include "workflow/definition/clauses/uri.h"
@@ -382,7 +383,7 @@ static enum pawl_error warnings_add(struct compile *compile, struct arena *arena
 enum pawl_error data_flow_check(struct compile *compile)
 {
     struct arena arena = {.limit = 0};
-    const enum pawl_error error = warnings_add(compile, &arena);
-    arena_done(&arena);
-    return error == PAWL_OK ? uncorrelated_listens_find(compile) : error;
+    ARENA_SCOPED_CHECKED(&arena);
+    TRY(warnings_add(compile, &arena));
+    return uncorrelated_listens_find(compile);
 }

@@ -1,6 +1,7 @@
 #include "workflow/shape/migration/run_check.h"
 
 #include "proto/base/array.h"
+#include "proto/memory/arena_try.h"
 #include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/blocks.h"
@@ -383,18 +384,15 @@ enum pawl_error migrated_run_check(struct decide *decide, struct run *run,
                                    const struct counterparts *tasks)
 {
     struct arena arena = {.limit = 0};
+    ARENA_SCOPED_CHECKED(&arena);
     struct run_check check = {.decide = decide, .run = run};
-    enum pawl_error error = data_check_init(&check.data, tasks, &arena);
-    if (error == PAWL_OK)
-        error = tokens_check(&check);
-    if (error == PAWL_OK && check.position_count > 0)
-        error = empty_fields_report(decide, run, tasks->from, first_task_ahead(&check));
-    if (error == PAWL_OK && check.position_count > 0)
-        error = approvals_report(&check, tasks);
-    if (error == PAWL_OK)
-        error = gaps_check(decide, run);
-    if (error == PAWL_OK && (wf_is_preview(decide) || needs_acceptance(decide)))
-        error = inputs_report(&check, tasks);
-    arena_done(&arena);
-    return error;
+    TRY(data_check_init(&check.data, tasks, &arena));
+    TRY(tokens_check(&check));
+    if (check.position_count > 0) {
+        TRY(empty_fields_report(decide, run, tasks->from, first_task_ahead(&check)));
+        TRY(approvals_report(&check, tasks));
+    }
+    TRY(gaps_check(decide, run));
+    return wf_is_preview(decide) || needs_acceptance(decide) ? inputs_report(&check, tasks)
+                                                             : PAWL_OK;
 }

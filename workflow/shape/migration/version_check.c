@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "proto/base/limits.h"
+#include "proto/memory/arena_try.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
 #include "workflow/run/repair/consequences.h"
@@ -82,6 +83,7 @@ enum pawl_error versions_compare(const struct definition *from, const struct def
                                  struct arena *arena, struct buffer *out)
 {
     struct arena shapes = {.limit = 0};
+    ARENA_SCOPED_CHECKED(&shapes);
     struct counterparts tasks;
     struct data_check check;
     TRY(counterparts_find_by_block(from, to, bytes_of(NULL, 0), arena, &tasks, NULL));
@@ -92,6 +94,5 @@ enum pawl_error versions_compare(const struct definition *from, const struct def
     if (error == PAWL_OK)
         error = consequences_pack(&tasks, arena, out);
     counted_close(answer);
-    arena_done(&shapes);
     return error;
 }

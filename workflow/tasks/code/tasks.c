@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "proto/memory/arena_try.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 #include "workflow/definition/clauses/kind.h"
@@ -85,12 +86,12 @@ static enum pawl_error inner_read(struct compile *compile, struct bytes name, st
 static enum pawl_error fixed_read(struct compile *compile, size_t number)
 {
     struct buffer value = {0};
+    BUFFER_SCOPED(&value);
     struct task *task;
     enum pawl_error error = json_read(bytes_string(fixed_tasks[number].source), NULL, &value, NULL);
     if (error == PAWL_OK)
         error = inner_read(compile, bytes_string(fixed_tasks[number].name),
                            arena_copy(compile->arena, buffer_bytes(&value)), &task);
-    buffer_done(&value);
     return error;
 }
 

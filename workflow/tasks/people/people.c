@@ -10,6 +10,7 @@
 
 #include <assert.h>
 
+#include "proto/memory/arena_try.h"
 #include "proto/messages/issued.h"
 #include "proto/reasons/details.h"
 #include "proto/reasons/reasons.h"
@@ -162,6 +163,7 @@ static enum pawl_error issued_offer(struct search *search, struct bytes name)
 static enum pawl_error rows_offer(struct search *search, const struct row *rows, size_t count)
 {
     struct arena lists = {0};
+    ARENA_SCOPED(&lists);
     enum pawl_error error = PAWL_OK;
     for (size_t i = 0; i < count && error == PAWL_OK; i++) {
         const enum issued_kind kind = issued_kind_of(rows[i].key);
@@ -174,7 +176,6 @@ static enum pawl_error rows_offer(struct search *search, const struct row *rows,
             error = credential_offer(search, &row);
         arena_reset(&lists);
     }
-    arena_done(&lists);
     return error;
 }
 
