@@ -159,8 +159,6 @@ static enum pawl_error on_set_read(struct compile *compile, struct bytes node)
     struct definition *definition = compile->definition;
     struct node_elements filters = node_elements_of(node);
     definition->on_set = arena_array(compile->arena, filters.left + 1, sizeof(void *));
-    if (definition->on_set == NULL)
-        return PAWL_E_NO_MEMORY;
 
     const size_t site_count = compile->site_count;
     const struct template **next = definition->on_set;
@@ -381,8 +379,6 @@ static enum pawl_error evaluate_read(struct compile *compile)
 static enum pawl_error root_read(struct compile *compile)
 {
     struct task *root = ARENA_NEW(compile->arena, struct task);
-    if (root == NULL)
-        return PAWL_E_NO_MEMORY;
     *root = (struct task){
         .kind = compile->kinds[0], .name = compile->definition->name, .source = compile->document};
     compile->tasks[0] = root;
@@ -418,7 +414,7 @@ enum pawl_error compile_document(struct compile *compile)
     CHECK(compile, schedule_read(compile));
     CHECK(compile, evaluate_read(compile));
     CHECK(compile, use_read(compile));
-    TRY(compile_kind_keys(compile));
+    compile_kind_keys(compile);
     TRY(root_read(compile));
     CHECK(compile, compile_limits(compile));
     CHECK(compile, masked_headers_check(compile));
@@ -430,8 +426,6 @@ enum pawl_error compile_document(struct compile *compile)
     struct definition *definition = compile->definition;
     definition->task_count = compile->task_count;
     definition->tasks = arena_array(compile->arena, compile->task_count, sizeof(struct task *));
-    if (definition->tasks == NULL)
-        return PAWL_E_NO_MEMORY;
     memcpy(definition->tasks, compile->tasks, compile->task_count * sizeof(struct task *));
 
     /* The tasks of a function are placeholders, and no data flows between them. */

@@ -33,8 +33,6 @@ enum pawl_error advice_items_find(const struct adviser *adviser, const struct to
 {
     const struct task_frame *frames = token->frames.elements;
     uint32_t *items = arena_array(adviser->query->arena, token->frames.count + 1, sizeof *items);
-    if (items == NULL)
-        return PAWL_E_NO_MEMORY;
     wait->items = (struct list){items, 0};
     for (size_t i = 0; i < token->frames.count; i++) {
         if (frames[i].task >= adviser->definition->task_count)
@@ -72,8 +70,6 @@ enum pawl_error advice_place_set(const struct adviser *adviser, const struct tok
     char *text =
         arena_alloc(adviser->query->arena, pointer.size + at.items.count * INDEX_BYTES + 1);
     size_t size = pointer.size;
-    if (text == NULL)
-        return PAWL_E_NO_MEMORY;
     if (size > 0)
         memcpy(text, pointer.data, size);
     for (size_t i = 0; i < at.items.count; i++)

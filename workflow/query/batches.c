@@ -68,8 +68,6 @@ static enum pawl_error all_pack(struct query *query, struct bytes namespace_name
         begin = key_name(query->arena, namespace_name, bytes_of("", 0));
         end = key_end(query->arena, begin);
     }
-    if (rows == NULL || (namespace_name.size > 0 && (begin.data == NULL || end.data == NULL)))
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan_back(view->self, TABLE_BATCH, begin, end, BATCHES_MAX, rows, &count));
     pack_array(query->scratch, (uint32_t)count);
     for (size_t i = 0; i < count; i++)

@@ -154,8 +154,6 @@ static enum pawl_error after_read(struct query *query, struct bytes after, size_
     *key_out = bytes_of(NULL, 0);
     if (after.size == 0)
         return PAWL_OK;
-    if (key == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; is_sound && i < size; i++) {
         const int high = digit_of(after.data[2 * i]), low = digit_of(after.data[2 * i + 1]);
         is_sound = high >= 0 && low >= 0;
@@ -177,13 +175,12 @@ static void group_add(struct list *list, struct bytes group)
     groups[list->count++] = group;
 }
 
-static bool list_grow(struct arena *arena, struct list *list, size_t more, size_t element_bytes)
+static void list_grow(struct arena *arena, struct list *list, size_t more, size_t element_bytes)
 {
     void *elements = arena_array(arena, list->count + more + 1, element_bytes);
-    if (elements != NULL && list->count > 0)
+    if (list->count > 0)
         memcpy(elements, list->elements, list->count * element_bytes);
     list->elements = elements;
-    return elements != NULL;
 }
 
 /* A name is listed once, with the permissions and groups of all its credentials. */
@@ -197,9 +194,8 @@ static enum pawl_error scoped_merge(struct query *query, struct bytes key,
     const struct bytes *groups = scoped.groups.elements;
     if (!issued_share_issuer(row, &scoped))
         return PAWL_OK;
-    if (!list_grow(query->arena, &row->rights, scoped.rights.count, sizeof *rights) ||
-        !list_grow(query->arena, &row->groups, scoped.groups.count, sizeof *groups))
-        return PAWL_E_NO_MEMORY;
+    list_grow(query->arena, &row->rights, scoped.rights.count, sizeof *rights);
+    list_grow(query->arena, &row->groups, scoped.groups.count, sizeof *groups);
     const struct list earlier = row->rights;
     for (size_t i = 0; i < scoped.rights.count; i++)
         if (!rights_cover(&earlier, &rights[i]))
@@ -244,8 +240,6 @@ static enum pawl_error query_issued(struct query *query, const struct msg_list *
     const struct bytes after =
         arena_next(query->arena, issued_key(query->arena, ISSUED_BY_NAME, list->after));
     const struct bytes end = key_end(query->arena, prefix);
-    if (rows == NULL || after.size <= KEY_BYTES || end.size == 0)
-        return PAWL_E_NO_MEMORY;
     const struct bytes begin = bytes_compare(after, prefix) > 0 ? after : prefix;
     if (bytes_compare(begin, end) < 0)
         TRY(view->scan(view->self, TABLE_CREDENTIAL, begin, end, page.limit, rows, &page.count));
@@ -264,8 +258,6 @@ enum pawl_error query_credentials(struct query *query, const struct msg_list *li
     struct page page = {.limit = page_size(list), .begin = query->scratch->size};
     struct row *rows = arena_array(query->arena, page.limit, sizeof *rows);
     struct bytes begin;
-    if (rows == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(after_read(query, list->after, KEY_BYTES, &begin));
     if (begin.size > 0)
         begin = key_end(query->arena, begin);
@@ -315,8 +307,6 @@ enum pawl_error query_audit(struct query *query, const struct msg_list *list,
     struct bytes end, first = key_audit(query->arena, 1); /* 0 is none */
     if (view->scan_back == NULL)
         return diag_fail(query->diag, PAWL_E_UNSUPPORTED, "lists need the view of a snapshot");
-    if (rows == NULL || first.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(after_read(query, list->after, sizeof(uint64_t), &end));
     TRY(view->scan_back(view->self, TABLE_AUDIT, first, end, page.limit, rows, &page.count));
     page.rows = rows;

@@ -105,9 +105,9 @@ static enum pawl_error definition_add(struct query *query, struct page *page, co
 static struct bytes key_text(struct arena *arena, struct bytes key, uint8_t from, uint8_t to)
 {
     uint8_t *text = arena_alloc(arena, key.size + 1);
-    for (size_t i = 0; text != NULL && i < key.size; i++)
+    for (size_t i = 0; i < key.size; i++)
         text[i] = key.data[i] == from ? to : key.data[i];
-    return bytes_of(text, text == NULL ? 0 : key.size);
+    return bytes_of(text, key.size);
 }
 
 static enum pawl_error definitions_scan(struct query *query, struct page *page, struct bytes *begin)
@@ -120,8 +120,6 @@ static enum pawl_error definitions_scan(struct query *query, struct page *page, 
     for (size_t i = 0; i < count && page->count < page->limit; i++) {
         TRY(definition_add(query, page, &rows[i]));
         *begin = arena_next(query->arena, rows[i].key);
-        if (begin->data == NULL)
-            return PAWL_E_NO_MEMORY;
     }
     page->is_done = count < SCAN_ROWS && page->count < page->limit;
     return PAWL_OK;

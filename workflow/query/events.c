@@ -319,8 +319,7 @@ static enum pawl_error event_add(struct feed *feed, const char *id, const struct
     }
     buffer_append(query->scratch, pairs.data, pairs.size);
     TRY(query_answer_take(query, begin, &packed));
-    if (!ARENA_RESERVE(query->arena, &feed->events, &feed->capacity, feed->count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(query->arena, &feed->events, &feed->capacity, feed->count + 1);
     feed->events[feed->count++] = packed;
     feed->bytes += packed.size;
     return PAWL_OK;
@@ -391,8 +390,6 @@ static enum pawl_error page_fill(struct feed *feed, uint64_t last)
     const struct bytes none = {NULL, 0};
     struct bytes begin = key_journal(feed->query->arena, feed->told + 1, 0);
     for (size_t count = ROWS; count == ROWS;) {
-        if (begin.data == NULL)
-            return PAWL_E_NO_MEMORY;
         TRY(view->scan(view->self, TABLE_JOURNAL, begin, none, ROWS, rows, &count));
         TRY(rows_tell(feed, rows, count));
         if (feed->is_full)

@@ -155,8 +155,6 @@ static enum pawl_error filter_of(struct query *query, const struct msg_list *lis
                                  const struct filter **filter_out)
 {
     struct filter *parts = arena_array(query->arena, 4, sizeof *parts);
-    if (parts == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(filter_read_new(list->query, list->asked_us, query->level, query->arena, filter_out,
                         query->diag));
     if (list->definition.size > 0) {

@@ -122,8 +122,6 @@ static enum pawl_error tails_collect(struct query *query, const struct msg_tasks
     const struct token_row *tokens = row.tokens.elements;
     uint8_t *tails = arena_array(query->arena, row.tokens.count + 1, INBOX_TAIL_BYTES);
     size_t count = 0;
-    if (tails == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < row.tokens.count; i++) {
         struct human_task task;
         if (tokens[i].awaited.human.size == 0)
@@ -152,8 +150,6 @@ static enum pawl_error stream_seek(struct query *query, struct stream *stream, s
     const struct bytes end = key_end(query->arena, prefix);
     struct row row;
     size_t count;
-    if (begin.data == NULL || end.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_SEARCH, begin, end, 1, &row, &count));
     stream->has_head = count > 0;
     if (count > 0 && row.key.size != prefix.size + INBOX_TAIL_BYTES)
@@ -210,7 +206,7 @@ static enum pawl_error space_add(struct query *query, const struct msg_tasks *as
     if (asked->is_decided) {
         stream.kind = INBOX_DECIDED;
         stream.name = wf_decider_name(query->arena, viewer);
-        return stream.name.data != NULL ? stream_add(query, merge, stream) : PAWL_E_NO_MEMORY;
+        return stream_add(query, merge, stream);
     }
 
     stream.is_of_run = asked->workflow_id.size > 0;
@@ -245,8 +241,6 @@ static enum pawl_error merge_open(struct query *query, const struct msg_tasks *a
     merge->after = bytes_of(merge->last, after.size / 2);
     merge->streams = arena_array(query->arena, space.size > 0 ? 1 + GROUPS_MAX : STREAMS_MAX,
                                  sizeof *merge->streams);
-    if (merge->streams == NULL)
-        return PAWL_E_NO_MEMORY;
     if (space.size > 0)
         return space_add(query, asked, space, merge);
     for (;;) {

@@ -73,7 +73,7 @@ static enum pawl_error part_open(struct query *query, struct page *page, struct 
     TRY(query_answer_take(query, begin, &page->begin));
     page->end = key_end(query->arena, page->begin);
     page->others = key_end(query->arena, bytes_of(page->begin.data, name.size));
-    return page->end.data != NULL && page->others.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 /* Nothing is left there: on to the next namespace in which anything waits, if all are wanted. */
@@ -195,8 +195,6 @@ static enum pawl_error incidents_add(struct query *query, struct page *page)
             page->count++;
         }
         page->begin = arena_next(query->arena, rows[i].key);
-        if (page->begin.data == NULL)
-            return PAWL_E_NO_MEMORY;
     }
     return count < SCAN_ROWS && page->count < page->limit ? part_next(query, page) : PAWL_OK;
 }
@@ -212,7 +210,7 @@ static enum pawl_error cause_count(struct query *query, struct page *page, struc
     TRY(cause_errors_pack(query, prefix, COUNTED_MAX, count_out));
     page->looked_at += *count_out;
     page->begin = key_end(query->arena, prefix);
-    return page->begin.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 static enum pawl_error cause_add(struct query *query, struct page *page)
@@ -227,8 +225,6 @@ static enum pawl_error cause_add(struct query *query, struct page *page)
     if (page->is_done)
         return PAWL_OK;
     const struct bytes first = arena_copy(query->arena, row.key);
-    if (first.data == NULL)
-        return PAWL_E_NO_MEMORY;
     if (!key_stopped_parse(first, &stopped))
         return PAWL_E_CORRUPT;
     pack_map(query->scratch, 13);

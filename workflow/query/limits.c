@@ -355,8 +355,6 @@ static enum pawl_error keys_hold_find(struct query *query, struct bytes type,
         struct row row;
         size_t found;
         uint32_t weight;
-        if (begin.data == NULL || end.data == NULL)
-            return PAWL_E_NO_MEMORY;
         TRY(view->scan(view->self, TABLE_READY, begin, end, 1, &row, &found));
         if (found == 0)
             break;
@@ -450,8 +448,6 @@ static enum pawl_error keys_pack(struct query *query, struct bytes type, const s
     const struct bytes begin = key_lane(query->arena, type, after);
     struct row *rows = arena_array(query->arena, max + 2, sizeof *rows);
     size_t found, first = 0;
-    if (begin.data == NULL || end.data == NULL || rows == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_LANE, begin, end, max + 2, rows, &found));
     if (list->after.size > 0 && found > 0 && bytes_equal(rows[0].key, begin))
         first = 1; /* the last one of the page before */
@@ -507,8 +503,6 @@ static enum pawl_error limits_find(struct query *query, const struct msg_list *l
     if (list->namespace_name.size > 0) {
         begin = key_name(query->arena, list->namespace_name, bytes_of("", 0));
         end = key_end(query->arena, begin);
-        if (begin.data == NULL || end.data == NULL)
-            return PAWL_E_NO_MEMORY;
     }
     return view->scan(view->self, TABLE_LIMIT, begin, end, LIMITS_MAX, rows_out, count_out);
 }
@@ -518,8 +512,6 @@ static enum pawl_error limits_pack(struct query *query, const struct msg_list *l
 {
     struct row *rows = arena_array(query->arena, LIMITS_MAX, sizeof *rows);
     size_t found;
-    if (rows == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(limits_find(query, list, rows, &found));
     *are_more_out = found == LIMITS_MAX;
     for (size_t i = 0; i < found; i++) {

@@ -36,8 +36,6 @@ enum pawl_error query_quotas(struct query *query, struct bytes namespace_name,
     struct buffer *out = query->scratch;
     const size_t begin = out->size;
     size_t count;
-    if (rows == NULL || (is_one && end.data == NULL))
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_QUOTA, namespace_name, end, QUOTAS_NAMED_MAX + 1, rows,
                    &count));
     bool are_more = count > QUOTAS_NAMED_MAX;

@@ -41,9 +41,8 @@ static enum pawl_error row_pack(struct query *query, const struct row *stored, s
         return PAWL_OK;
 
     const struct bytes name = arena_copy(query->arena, stored->key);
-    if (name.data == NULL || !ARENA_RESERVE(query->arena, &found->suspended,
-                                            &found->suspended_capacity, found->suspended_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(query->arena, &found->suspended, &found->suspended_capacity,
+                  found->suspended_count + 1);
     found->suspended[found->suspended_count++] = name;
     return PAWL_OK;
 }
@@ -61,8 +60,6 @@ static enum pawl_error rules_pack(struct query *query, struct found *found)
             TRY(row_pack(query, &rows[i], found));
         if (count > 0)
             begin = arena_next(query->arena, rows[count - 1].key);
-        if (count > 0 && begin.data == NULL)
-            return PAWL_E_NO_MEMORY;
         found->are_more = count == ROWS && found->count >= RULES_MAX;
     }
     return PAWL_OK;

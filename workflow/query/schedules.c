@@ -76,8 +76,6 @@ static enum pawl_error row_next(struct query *query, struct page *page, struct r
                     bytes_equal(page->wanted, schedule_definition(&place));
         page->begin = is_wanted ? arena_next(query->arena, row_out->key)
                                 : candidate_after(query->arena, row_out->key, page->wanted);
-        if (page->begin.data == NULL)
-            return PAWL_E_NO_MEMORY;
     }
     return PAWL_OK;
 }
@@ -90,8 +88,6 @@ static enum pawl_error page_open(struct query *query, const struct msg_list *lis
     if (list->namespace_name.size > 0) {
         page->begin = key_name(query->arena, list->namespace_name, bytes_of("", 0));
         page->end = key_end(query->arena, page->begin);
-        if (page->begin.data == NULL || page->end.data == NULL)
-            return PAWL_E_NO_MEMORY;
     }
     if (list->after.size == 0)
         return PAWL_OK;
@@ -106,7 +102,7 @@ static enum pawl_error page_open(struct query *query, const struct msg_list *lis
     const struct bytes first = key_schedule(query->arena, &place);
     if (bytes_compare(first, page->begin) > 0) /* a cursor never leads out of the namespace */
         page->begin = first;
-    return first.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 static void cursor_pack(struct buffer *out, struct bytes key)

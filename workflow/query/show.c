@@ -99,8 +99,6 @@ static enum pawl_error rows_of(struct query *query, enum row_table table,
     struct row *rows = arena_array(query->arena, SHOWN_MAX, sizeof *rows);
     struct bytes begin = key_run_number(query->arena, run->id, first);
     struct bytes end = key_end(query->arena, key_run(query->arena, run->id));
-    if (rows == NULL || begin.data == NULL || end.data == NULL)
-        return PAWL_E_NO_MEMORY;
     const struct view *view = query->rows.view;
     TRY(view->scan(view->self, table, begin, end, SHOWN_MAX, rows, count_out));
     *rows_out = rows;

@@ -32,8 +32,6 @@ static enum pawl_error oldest_find(struct query *query, struct page *page, enum 
         if (place.ready_us < *since_us_out)
             *since_us_out = place.ready_us;
         const struct bytes begin = key_ready_next_priority(query->arena, row.key);
-        if (begin.data == NULL || end.data == NULL)
-            return PAWL_E_NO_MEMORY;
         TRY(view->scan(view->self, table, begin, end, 1, &row, &found));
         page->looked_at++;
     }
@@ -104,7 +102,7 @@ static enum pawl_error page_open(struct query *query, struct bytes namespace_nam
     buffer_append(query->scratch, "", 1);
     TRY(query_answer_take(query, begin, &page->begin));
     page->end = key_end(query->arena, page->begin);
-    return page->end.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 enum pawl_error query_steps(struct query *query, const struct msg_list *list,

@@ -230,7 +230,7 @@ static enum pawl_error human_tell(struct search *search, const struct step_row *
     wait->due_us = task.due_us;
     wait->by = task.by;
     wait->detail = arena_copy(search->query->arena, bytes_string(id));
-    return wait->detail.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 static enum removed_api removed_api_of(const struct search *search, const struct step_row *step)
@@ -428,7 +428,7 @@ static enum pawl_error event_tell(struct search *search, const struct token_row 
     wait->due_us = frame->timeout_us;
     wait->gathered = task->gathers ? frame->round : 0;
     wait->gather_due_us = token_row_is_gathering(token, frame) ? token->due_us : 0;
-    return wait->detail.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 static enum pawl_error stopping_tell(struct search *search, const struct task *task,
@@ -690,12 +690,11 @@ static enum pawl_error token_tell(struct search *search, const struct token_row 
     return PAWL_OK;
 }
 
-static enum pawl_error visit_get(const struct search *search, const struct token_row *token,
-                                 struct bytes *visit_out)
+static void visit_get(const struct search *search, const struct token_row *token,
+                      struct bytes *visit_out)
 {
     *visit_out =
         wf_precondition_text(search->query->arena, search->run->id, &search->run->row, token);
-    return visit_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
 static enum pawl_error failure_tell(struct search *search)
@@ -843,8 +842,6 @@ enum pawl_error query_why(struct query *query, const struct query_run *run,
                             .run = run,
                             .waits = arena_array(query->arena, waits_max, sizeof(struct wait)),
                             .clues = arena_array(query->arena, waits_max, sizeof(struct clue))};
-    if (search.waits == NULL || search.clues == NULL)
-        return PAWL_E_NO_MEMORY;
     if (run->row.is_quarantined)
         TRY(incident_tell(&search, run->row.incident_last, wait_add(&search, WAIT_FOR_PERSON)));
     else
@@ -871,7 +868,7 @@ enum pawl_error query_why(struct query *query, const struct query_run *run,
         const size_t count = search.count;
         TRY(token_tell(&search, &tokens[i]));
         if (search.count > count)
-            TRY(visit_get(&search, &tokens[i], &search.waits[search.count - 1].visit));
+            visit_get(&search, &tokens[i], &search.waits[search.count - 1].visit);
     }
     for (size_t i = 0; i < search.count; i++)
         search.waits[i].omits_cancel = search.adviser.omits_cancel;
@@ -883,7 +880,7 @@ enum pawl_error query_why(struct query *query, const struct query_run *run,
                       .run = run->id,
                       .waits = {search.waits, search.count}};
     if (search.count > 0)
-        TRY(visit_get(&search, NULL, &why.visit));
+        visit_get(&search, NULL, &why.visit);
     if (run->row.unknown_count > 0) {
         TRY(query_unknown_pack(query, run));
         TRY(query_answer_take(query, begin, &why.unknown));

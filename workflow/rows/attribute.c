@@ -179,8 +179,6 @@ struct bytes search_since_pack(struct arena *arena, struct search_since since)
 {
     const bool is_same = since.ids_us == since.statuses_us && since.concerns_us == 0;
     uint8_t *row = arena_alloc(arena, 40);
-    if (row == NULL)
-        return bytes_of(NULL, 0);
     be64_put(row, since.statuses_us | (is_same ? SINCE_FOR_BOTH : 0));
     be64_put(row + 8, since.ids_us);
     be64_put(row + 16, since.concerns_us);

@@ -35,7 +35,6 @@ struct search_since {
 };
 /* Returns false if the row is corrupt. */
 bool search_since_read(struct bytes row, struct search_since *since_out);
-/* Returns no data if there is no memory. */
 struct bytes search_since_pack(struct arena *arena, struct search_since since);
 
 /* The name by which a run is found once a later one has its workflow ID. */

@@ -65,45 +65,37 @@ static void slot_put(const struct changes *changes, size_t place)
 }
 
 /* Room for twice as many rows, which are many from the second time on. */
-static enum pawl_error changes_grow(struct changes *changes)
+static void changes_grow(struct changes *changes)
 {
     bool is_first = changes->capacity == 0;
     size_t capacity = is_first ? ROWS_FEW : changes->capacity * 2;
     struct change *rows = arena_room(changes->arena, capacity * sizeof *rows);
-    if (rows == NULL)
-        return PAWL_E_NO_MEMORY;
     if (changes->count > 0)
         memcpy(rows, changes->rows, changes->count * sizeof *rows);
     changes->rows = rows;
     changes->capacity = capacity;
     if (is_first)
-        return PAWL_OK;
+        return;
     changes->slots = arena_array(changes->arena, capacity * 2, sizeof *changes->slots);
-    if (changes->slots == NULL)
-        return PAWL_E_NO_MEMORY;
     changes->slot_count = capacity * 2;
     for (size_t i = 0; i < changes->count; i++)
         slot_put(changes, i);
-    return PAWL_OK;
 }
 
-static enum pawl_error change_set(struct changes *changes, struct row_write write, bool is_new)
+static void change_set(struct changes *changes, struct row_write write, bool is_new)
 {
-    if (write.key.data == NULL)
-        return PAWL_E_NO_MEMORY;
     changes->bytes += write.value.size;
     struct change *change = change_find(changes, write.table, write.key);
     if (change != NULL) {
         change->write = write;
-        return PAWL_OK;
+        return;
     }
     if (changes->count == changes->capacity)
-        TRY(changes_grow(changes));
+        changes_grow(changes);
     changes->tables |= (uint64_t)1 << write.table;
     changes->rows[changes->count++] = (struct change){.write = write, .is_new = is_new};
     if (changes->slot_count > 0)
         slot_put(changes, changes->count - 1);
-    return PAWL_OK;
 }
 
 enum pawl_error changes_get(const struct changes *changes, enum row_table table, struct bytes key,
@@ -132,15 +124,17 @@ enum pawl_error changes_get_row(const struct changes *changes, enum row_table ta
 enum pawl_error changes_put(struct changes *changes, enum row_table table, struct bytes key,
                             struct bytes value)
 {
-    return change_set(
-        changes, (struct row_write){.table = (uint8_t)table, .key = key, .value = value}, false);
+    change_set(changes, (struct row_write){.table = (uint8_t)table, .key = key, .value = value},
+               false);
+    return PAWL_OK;
 }
 
 enum pawl_error changes_put_new(struct changes *changes, enum row_table table, struct bytes key,
                                 struct bytes value)
 {
-    return change_set(
-        changes, (struct row_write){.table = (uint8_t)table, .key = key, .value = value}, true);
+    change_set(changes, (struct row_write){.table = (uint8_t)table, .key = key, .value = value},
+               true);
+    return PAWL_OK;
 }
 
 enum pawl_error changes_put_row(struct changes *changes, enum row_table table, struct bytes key,
@@ -150,22 +144,21 @@ enum pawl_error changes_put_row(struct changes *changes, enum row_table table, s
     if (value.data == NULL)
         return PAWL_E_NO_MEMORY;
     struct row_write write = {.table = (uint8_t)table, .key = key, .value = value};
-    return change_set(changes, write, is_new);
+    change_set(changes, write, is_new);
+    return PAWL_OK;
 }
 
 enum pawl_error changes_delete(struct changes *changes, enum row_table table, struct bytes key)
 {
-    return change_set(changes,
-                      (struct row_write){.table = (uint8_t)table, .is_deleted = true, .key = key},
-                      false);
+    change_set(changes, (struct row_write){.table = (uint8_t)table, .is_deleted = true, .key = key},
+               false);
+    return PAWL_OK;
 }
 
 enum pawl_error changes_writes(const struct changes *changes, struct row_write **writes_out,
                                size_t *count_out)
 {
     struct row_write *writes = arena_room(changes->arena, changes->count * sizeof *writes);
-    if (writes == NULL)
-        return PAWL_E_NO_MEMORY;
     size_t count = 0;
     for (size_t i = 0; i < changes->count; i++)
         if (!(changes->rows[i].is_new && changes->rows[i].write.is_deleted)) {

@@ -33,7 +33,7 @@ MUST_USE enum pawl_error changes_get(const struct changes *changes, enum row_tab
 MUST_USE enum pawl_error changes_get_row(const struct changes *changes, enum row_table table,
                                          struct bytes key, const struct schema *schema,
                                          void *row_out);
-/* Write a row. key and value live as long as the arena. PAWL_E_NO_MEMORY. */
+/* Write a row. key and value live as long as the arena. */
 MUST_USE enum pawl_error changes_put(struct changes *changes, enum row_table table,
                                      struct bytes key, struct bytes value);
 /* The same for a row that is known to be in neither view nor changes. */

@@ -219,7 +219,7 @@ static enum pawl_error lanes_open(struct decide *decide, struct run *run, struct
         TRY(item_find(decide, run, token, wf_token_top(token), &next, &exists));
         if (!exists)
             break;
-        TRY(wf_token_split(decide, token, &token));
+        wf_token_split(decide, token, &token);
         *wf_token_top(token) = next;
         TRY(lane_enter(decide, run, token));
         run->has_opened_lanes = run->row.has_lanes = true;

@@ -39,8 +39,6 @@ static enum pawl_error emit_read(struct compile *compile, struct bytes node, str
     static const struct key_rule event_rules[] = {{"with", NULL}, {NULL, NULL}};
     struct bytes event, with, type;
     struct emit_spec *spec = ARENA_NEW(compile->arena, struct emit_spec);
-    if (spec == NULL)
-        return PAWL_E_NO_MEMORY;
     CHECK(compile, node_want_keys(compile, node, "'emit'", emit_rules));
     TRY(node_want(compile, node, "'emit'", "event", &event));
     CHECK(compile, node_want_keys(compile, event, "the event of an 'emit'", event_rules));
@@ -61,8 +59,6 @@ static enum pawl_error emit_read_metadata(struct compile *compile, struct bytes 
     static const struct key_rule rules[] = {{"keep", NULL}, {NULL, NULL}};
     struct emit_spec *spec = ARENA_NEW(compile->arena, struct emit_spec);
     struct bytes keep;
-    if (spec == NULL)
-        return PAWL_E_NO_MEMORY;
     *spec = *(const struct emit_spec *)task->spec;
     CHECK(compile, node_want_keys(compile, node, "metadata.pawl of an 'emit'", rules));
     if (node_get(node, "keep", &keep))

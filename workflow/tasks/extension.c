@@ -161,8 +161,6 @@ static enum pawl_error around_read(struct compile *compile, const struct task_pl
     struct extension_spec *spec = ARENA_NEW(compile->arena, struct extension_spec);
     struct task_place within = *place;
     struct task *inner = NULL;
-    if (spec == NULL)
-        return PAWL_E_NO_MEMORY;
     within.owner = task->index;
     CHECK(compile, when_read(compile, extension->value, &spec->when));
     CHECK(compile, list_read(compile, extension->value, "/before", task->index, &spec->before));
@@ -192,8 +190,7 @@ static enum pawl_error extended_read(struct compile *compile, const struct task_
                             FINDING(compile, TOO_DEEP, named_number("limit", TASK_DEPTH_MAX)),
                             "tasks are nested more than %d deep, with the extensions around them",
                             TASK_DEPTH_MAX);
-    TRY(compile_pointer(compile, place->pointer, "/extensions", number, extension.key,
-                        &around.pointer));
+    compile_pointer(compile, place->pointer, "/extensions", number, extension.key, &around.pointer);
     TRY(compile_task_new(compile, &around, task_out));
     (*task_out)->kind = &task_extension;
     compile->depth++;

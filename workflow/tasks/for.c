@@ -45,8 +45,6 @@ static enum pawl_error for_read(struct compile *compile, struct bytes node, stru
     const uint32_t variable_count = compile->variable_count;
     struct bytes part;
     struct for_spec *spec = ARENA_NEW(compile->arena, struct for_spec);
-    if (spec == NULL)
-        return PAWL_E_NO_MEMORY;
     CHECK(compile, node_want_keys(compile, node, "'for'", rules));
     CHECK(compile, in_read(compile, node, task));
     CHECK(compile, batch_until_read(compile, task));

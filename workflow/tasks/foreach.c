@@ -20,8 +20,6 @@ enum pawl_error foreach_read(struct compile *compile, struct bytes node, const s
     const uint32_t variable_count = compile->variable_count;
     struct bytes item = {NULL, 0}, at = {NULL, 0}, part;
     struct task *round = ARENA_NEW(compile->arena, struct task);
-    if (round == NULL)
-        return PAWL_E_NO_MEMORY;
     round->kind = task->kind;
     CHECK(compile, node_want_keys(compile, node, "'foreach'", rules));
     (void)node_get(node, "item", &item);
@@ -163,8 +161,6 @@ enum pawl_error foreach_put(struct decide *decide, struct run *run, struct token
     TRY(wf_scratch_take(decide, begin, &head));
     frame->item_offset = (uint32_t)(head.size + kept.size);
     uint8_t *list = arena_room(decide->arena, frame->item_offset + value.size);
-    if (list == NULL)
-        return PAWL_E_NO_MEMORY;
     memcpy(list, head.data, head.size);
     memcpy(list + head.size, kept.data, kept.size);
     memcpy(list + frame->item_offset, value.data, value.size);

@@ -51,8 +51,6 @@ static enum pawl_error fork_read(struct compile *compile, struct bytes node, str
     static const struct key_rule rules[] = {{"branches", NULL}, {"compete", NULL}, {NULL, NULL}};
     struct bytes part;
     struct fork_spec *spec = ARENA_NEW(compile->arena, struct fork_spec);
-    if (spec == NULL)
-        return PAWL_E_NO_MEMORY;
     CHECK(compile, node_want_keys(compile, node, "'fork'", rules));
     if (node_get(node, "compete", &part))
         CHECK(compile, node_want_bool(compile, part, "fork.compete", &spec->is_competing));
@@ -134,7 +132,7 @@ static enum pawl_error fork_run(struct decide *decide, struct run *run, struct t
     wf_token_enter(token, task->first, input);
     for (uint32_t i = task->first, branch = 1;
          (i = run->definition->tasks[i]->last + 1) <= task->last; branch++) {
-        TRY(wf_token_split(decide, token, &token));
+        wf_token_split(decide, token, &token);
         wf_token_top(token)->branch = branch;
         wf_token_enter(token, i, input);
     }
@@ -157,8 +155,6 @@ static enum pawl_error ends_find(struct decide *decide, const struct run *run,
     ends_out->count = spec->count;
     ends_out->branch = arena_array(decide->arena, spec->count + 1, sizeof(void *));
     *are_all_out = true;
-    if (ends_out->branch == NULL)
-        return PAWL_E_NO_MEMORY;
     for (const struct token *other = run->tokens; other != NULL; other = other->next) {
         if (wf_frames_shared(token, other) < depth)
             continue;
@@ -186,8 +182,6 @@ static enum pawl_error array_make(struct decide *decide, struct run *run, const 
                                   struct bytes *array_out)
 {
     struct template *parts = arena_array(decide->arena, ends->count + 1, sizeof *parts);
-    if (parts == NULL)
-        return PAWL_E_NO_MEMORY;
     for (uint32_t i = 0; i < ends->count; i++)
         TRY(wf_value_get(decide, run, number(ends->branch[i]), &parts[i].value));
     const struct template array = {.kind = TEMPLATE_ARRAY, .parts = parts, .count = ends->count};
@@ -208,8 +202,6 @@ static enum pawl_error merge_check(struct decide *decide, struct run *run, const
 {
     struct bytes *changed = arena_array(decide->arena, ends->count, sizeof *changed);
     size_t count = 0;
-    if (changed == NULL)
-        return PAWL_E_NO_MEMORY;
 
     for (uint32_t i = 0; i < ends->count; i++) {
         const struct token *end = ends->branch[i];

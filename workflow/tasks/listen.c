@@ -61,8 +61,6 @@ static enum pawl_error listen_read(struct compile *compile, struct bytes node, s
         {"one", NULL}, {"any", NULL}, {"all", NULL}, {"until", NULL}, {NULL, NULL}};
     struct bytes to, part;
     struct listen_spec *spec = ARENA_NEW(compile->arena, struct listen_spec);
-    if (spec == NULL)
-        return PAWL_E_NO_MEMORY;
     if (compile_concurrent_loop(compile, task) != NULL)
         CHECK(compile,
               compile_fail(
@@ -113,8 +111,6 @@ static enum pawl_error gathering_read(struct compile *compile, struct bytes node
                             "'all' ends after one event per filter, so it cannot have 'gather'; "
                             "use 'any'");
     struct listen_spec *spec = ARENA_NEW(compile->arena, struct listen_spec);
-    if (spec == NULL)
-        return PAWL_E_NO_MEMORY;
     *spec = *plain;
     task->spec = spec;
     task->gathers = true;

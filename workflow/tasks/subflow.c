@@ -69,8 +69,6 @@ static enum pawl_error subflow_read(struct compile *compile, struct bytes node, 
         {"workflow", NULL}, {"await", NULL}, {"return", NULL}, {NULL, NULL}};
     struct subflow *subflow = ARENA_NEW(compile->arena, struct subflow);
     struct bytes part;
-    if (subflow == NULL)
-        return PAWL_E_NO_MEMORY;
     subflow->is_awaited = true;
     TRY(node_want_keys(compile, node, "'run'", rules));
     TRY(node_want(compile, node, "'run'", "workflow", &part));

@@ -144,7 +144,7 @@ static enum pawl_error receive_make(struct compile *compile, struct bytes node, 
     const struct bytes with = value_map_part(task->source, BYTES_LITERAL("with"));
     struct task_place place = {.source = node, .owner = task->index};
     (void)value_string(node_key(with, "subscription"), &place.name);
-    TRY(compile_pointer(compile, task->pointer, "/call", 0, place.name, &place.pointer));
+    compile_pointer(compile, task->pointer, "/call", 0, place.name, &place.pointer);
     TRY(compile_task_new(compile, &place, receive_out));
     struct task *receive = *receive_out;
     receive->kind = &task_receive;
@@ -165,8 +165,6 @@ static enum pawl_error subscription_read(struct compile *compile, struct bytes n
     struct subscription *spec = ARENA_NEW(compile->arena, struct subscription);
     struct task *receive;
     struct bytes part;
-    if (spec == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(receive_make(compile, node, task, &receive));
     task->spec = spec;
     CHECK(compile, node_want_keys(compile, node, "a subscription", rules));

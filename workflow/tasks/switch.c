@@ -38,8 +38,6 @@ static enum pawl_error switch_read(struct compile *compile, struct bytes node, s
                             "a switch must have at least one case");
     struct switch_spec *spec =
         arena_alloc(compile->arena, sizeof *spec + elements.left * sizeof(struct switch_case));
-    if (spec == NULL)
-        return PAWL_E_NO_MEMORY;
     task->spec = spec;
     struct bytes element;
     size_t default_count = 0;

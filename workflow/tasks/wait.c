@@ -29,8 +29,6 @@ static enum pawl_error wait_read(struct compile *compile, struct bytes node, str
     int64_t us;
     task->keeps_input = true;
     struct duration *wait = ARENA_NEW(compile->arena, struct duration);
-    if (wait == NULL)
-        return PAWL_E_NO_MEMORY;
     task->spec = wait;
     if (!is_timestamp(node, &text) || text_expression_find(text, 0, &begin, &end))
         return compile_duration(compile, node, "'wait'", wait);

@@ -14,14 +14,12 @@ static bool dsl_has_argument_maps(const struct compile *compile)
 }
 
 /* Returns a writable copy of the part at `key` of a map, which is added as an empty map if it is
- * missing. Returns NULL if there is no memory. */
+ * missing. */
 static struct template *part_edit(struct compile *compile, struct template *map, struct bytes key)
 {
     struct template *parts = arena_array(compile->arena, map->count + 1, sizeof *parts);
     struct bytes *keys = arena_array(compile->arena, map->count + 1, sizeof *keys);
     size_t found = map->count;
-    if (parts == NULL || keys == NULL)
-        return NULL;
     for (size_t i = 0; i < map->count; i++) {
         parts[i] = map->parts[i];
         keys[i] = map->keys[i];
@@ -43,8 +41,6 @@ static enum pawl_error shell_translate(struct compile *compile, struct bytes map
     struct node_pairs pairs = node_pairs_of(map);
     struct node_pair pair;
     size_t count = 0;
-    if (words == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; node_pair_next(&pairs, &pair); i++) {
         words[count++] = (struct template){.kind = TEMPLATE_VALUE, .value = pair.key_node};
         if (value_kind_of(pair.value) != VALUE_NULL)
@@ -73,8 +69,6 @@ static enum pawl_error text_prepend(struct compile *compile, const char *prefix,
 {
     const size_t count = code->kind == TEMPLATE_TEXT ? code->count : 1;
     struct template *parts = arena_array(compile->arena, count + 1, sizeof *parts);
-    if (parts == NULL)
-        return PAWL_E_NO_MEMORY;
     parts[0] = (struct template){.kind = TEMPLATE_VALUE, .value = bytes_string(prefix)};
     memcpy(&parts[1], code->kind == TEMPLATE_TEXT ? code->parts : code, count * sizeof *parts);
     if (code->kind == TEMPLATE_VALUE && !value_string(code->value, &parts[1].value))
@@ -93,8 +87,6 @@ static enum pawl_error script_translate(struct compile *compile, struct bytes no
     struct bytes text;
     *arguments = (struct template){.kind = TEMPLATE_ARRAY};
     struct template *code = part_edit(compile, script, BYTES_LITERAL("code"));
-    if (code == NULL)
-        return PAWL_E_NO_MEMORY;
     if (prelude == NULL || !node_get(node, "code", &text) || code->has_secret)
         return compile_fail(compile, node_key(node, "arguments"), PAWL_E_UNSUPPORTED,
                             FINDING(compile, UNSUPPORTED, named_string("key", "arguments")),
@@ -102,11 +94,7 @@ static enum pawl_error script_translate(struct compile *compile, struct bytes no
                             "secrets in the code; otherwise write the arguments as a list");
     TRY(text_prepend(compile, prelude, code));
     struct template *environment = part_edit(compile, script, BYTES_LITERAL("environment"));
-    struct template *variable =
-        environment != NULL ? part_edit(compile, environment, BYTES_LITERAL(VARIABLE)) : NULL;
-    if (variable == NULL)
-        return PAWL_E_NO_MEMORY;
-    *variable = map;
+    *part_edit(compile, environment, BYTES_LITERAL(VARIABLE)) = map;
     return PAWL_OK;
 }
 
@@ -126,10 +114,7 @@ enum pawl_error argument_map_translate(struct compile *compile, struct bytes typ
     if (compile->findings != NULL && compile->findings->error_count > 0)
         return PAWL_OK; /* the template is incomplete */
     struct template *program = part_edit(compile, compiled, type);
-    struct template *arguments =
-        program != NULL ? part_edit(compile, program, BYTES_LITERAL("arguments")) : NULL;
-    if (arguments == NULL)
-        return PAWL_E_NO_MEMORY;
+    struct template *arguments = part_edit(compile, program, BYTES_LITERAL("arguments"));
     return bytes_equal(type, BYTES_LITERAL("shell"))
                ? shell_translate(compile, map, arguments)
                : script_translate(compile, node, program, arguments);

@@ -347,8 +347,6 @@ enum pawl_error compile_connector(struct compile *compile, struct bytes type, st
 {
     const struct connector *connector = connector_find(type);
     struct template *arguments = ARENA_NEW(compile->arena, struct template);
-    if (arguments == NULL)
-        return PAWL_E_NO_MEMORY;
     const bool is_file_step = bytes_have_prefix(type, BYTES_LITERAL("pawl.file."));
     (void)node_get(node, "store", &compile->result_path);
     compile->takes_secrets = !is_file_step; /* whoever can read the run can read its files */

@@ -139,17 +139,14 @@ static enum pawl_error want(struct compile *compile, struct bytes node, struct b
         pack_value(&with, who);
     }
     const struct bytes copy = arena_copy(compile->arena, buffer_bytes(&with));
-    enum pawl_error error = copy.data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
-    if (error == PAWL_OK)
-        error = compile_connector(compile, BYTES_LITERAL("http"), copy, PLACE_TASK, &arguments);
-    if (error == PAWL_OK && !static_pack(arguments, &request))
-        error = compile_fail(compile, node, PAWL_E_INVALID, REASON(EXPRESSION_NOT_ALLOWED),
-                             "the address of the reusable task '%.*s' must be known at "
-                             "deployment: its catalog can contain no expressions except $secrets",
-                             TEXT_OF(name));
-    else if (error == PAWL_OK)
-        finding_want(compile->findings, name, buffer_bytes(&request));
-    return error;
+    TRY(compile_connector(compile, BYTES_LITERAL("http"), copy, PLACE_TASK, &arguments));
+    if (!static_pack(arguments, &request))
+        return compile_fail(compile, node, PAWL_E_INVALID, REASON(EXPRESSION_NOT_ALLOWED),
+                            "the address of the reusable task '%.*s' must be known at "
+                            "deployment: its catalog can contain no expressions except $secrets",
+                            TEXT_OF(name));
+    finding_want(compile->findings, name, buffer_bytes(&request));
+    return PAWL_OK;
 }
 
 /* What stands behind the '@' of a name; data NULL: it has none. */

@@ -220,8 +220,6 @@ static enum pawl_error worker_arguments(struct compile *compile, const struct fu
     struct template *merged = ARENA_NEW(compile->arena, struct template);
     struct template *parts = arena_array(compile->arena, capacity, sizeof *parts);
     struct bytes *keys = arena_array(compile->arena, capacity, sizeof *keys);
-    if (merged == NULL || parts == NULL || keys == NULL)
-        return PAWL_E_NO_MEMORY;
     *merged = (struct template){.kind = TEMPLATE_MAP, .parts = parts, .keys = keys};
     TRY(arguments_add(compile, with, value_empty_map, place, merged, parts, keys));
     TRY(arguments_add(compile, own, with, place, merged, parts, keys));
@@ -237,7 +235,8 @@ static enum pawl_error call_around(struct compile *compile, struct bytes with,
     if (with.size == 0)
         return PAWL_OK;
     TRY(compile_template(compile, with, place, &dot));
-    return compile_within(compile, dot, *body, body);
+    compile_within(compile, dot, *body, body);
+    return PAWL_OK;
 }
 
 static enum pawl_error connector_arguments(struct compile *compile, const struct function_use *use,
@@ -271,7 +270,7 @@ static enum pawl_error body_input(struct compile *compile, const struct function
             continue;
         TRY(compile_template(compile, layer, place, &outer));
         if (input != NULL)
-            TRY(compile_within(compile, outer, input, &input));
+            compile_within(compile, outer, input, &input);
         else
             input = outer;
     }
@@ -330,7 +329,7 @@ enum pawl_error compile_function_body(struct compile *compile, const struct func
     struct task_place place = {
         .name = body_name(call->name), .source = call->body, .owner = owner->index};
     struct task *task = NULL;
-    TRY(compile_pointer(compile, owner->pointer, "/call", 0, place.name, &place.pointer));
+    compile_pointer(compile, owner->pointer, "/call", 0, place.name, &place.pointer);
     compile_variables_hide(compile, around);
     compile->open = &open;
     const enum pawl_error error = compile_alone(compile, &place, &task);

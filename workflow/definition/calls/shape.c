@@ -107,8 +107,6 @@ static enum pawl_error list_read(struct compile *compile, struct bytes node,
     struct node_elements elements = node_elements_of(node);
     struct template *parts = arena_array(compile->arena, elements.left, sizeof *parts);
     struct bytes element;
-    if (parts == NULL)
-        return PAWL_E_NO_MEMORY;
     *out = (struct template){.kind = TEMPLATE_ARRAY, .parts = parts};
     while (node_element_next(&elements, &element)) {
         CHECK(compile,
@@ -202,8 +200,6 @@ static enum pawl_error map_read(struct compile *compile, struct bytes node,
     struct template *parts = arena_array(compile->arena, pairs.left, sizeof *parts);
     struct bytes *keys = arena_array(compile->arena, pairs.left, sizeof *keys);
     struct node_pair pair;
-    if (parts == NULL || keys == NULL)
-        return PAWL_E_NO_MEMORY;
     *out = (struct template){.kind = TEMPLATE_MAP, .parts = parts, .keys = keys};
     while (node_pair_next(&pairs, &pair)) {
         if (shape->fields != NULL && field_find(shape, pair.key) == NULL) {

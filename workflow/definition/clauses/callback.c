@@ -11,8 +11,6 @@ static enum pawl_error name_add(struct compile *compile, struct bytes secret,
     if (arguments->kind != TEMPLATE_WITHIN)
         return compile_argument_add(compile, "callback", secret, arguments);
     struct template *parts = arena_array(compile->arena, 2, sizeof *parts);
-    if (parts == NULL)
-        return PAWL_E_NO_MEMORY;
     arguments->parts = memcpy(parts, arguments->parts, 2 * sizeof *parts);
     return name_add(compile, secret, &parts[1]);
 }
@@ -53,8 +51,6 @@ enum pawl_error compile_callback(struct compile *compile, struct bytes node, str
                             "a compensation has no callback URL; remove '%.*s' from it",
                             TEXT_OF(name));
     struct template *arguments = ARENA_NEW(compile->arena, struct template);
-    if (arguments == NULL)
-        return PAWL_E_NO_MEMORY;
     *arguments = *(const struct template *)task->spec;
     task->spec = arguments;
     task->callback_secret = name;

@@ -135,7 +135,7 @@ static enum pawl_error text_keep(struct compile *compile, const struct buffer *t
     if (text->is_failed)
         return PAWL_E_NO_MEMORY;
     *out = arena_copy(compile->arena, buffer_bytes(text));
-    return out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+    return PAWL_OK;
 }
 
 /* ---- keys ---- */
@@ -304,7 +304,5 @@ enum pawl_error compile_event_filter(struct compile *compile, struct bytes node,
     reader.keys =
         arena_array(compile->arena, node_pairs_of(with).left + node_pairs_of(correlate).left + 1,
                     sizeof *reader.keys);
-    if (reader.keys == NULL)
-        return PAWL_E_NO_MEMORY;
     return parts_read(&reader, with, correlate);
 }

@@ -12,8 +12,6 @@ static enum pawl_error filters_read(struct compile *compile, struct bytes list,
     struct event_filter *all = arena_array(compile->arena, *count + more + 1, sizeof *all);
     struct node_elements elements = node_elements_of(list);
     struct bytes element;
-    if (all == NULL)
-        return PAWL_E_NO_MEMORY;
     if (*count + more > EVENT_FILTERS_MAX)
         return compile_fail(compile, list, PAWL_E_LIMIT,
                             FINDING(compile, TOO_MANY, named_number("limit", EVENT_FILTERS_MAX)),

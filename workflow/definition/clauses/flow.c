@@ -29,8 +29,6 @@ enum pawl_error compile_flow(struct compile *compile, struct bytes node, struct 
     if (flow.kind != FLOW_TASK)
         return PAWL_OK;
     struct pending_flow *pending = ARENA_NEW(compile->arena, struct pending_flow);
-    if (pending == NULL)
-        return PAWL_E_NO_MEMORY;
     *pending = (struct pending_flow){.flow = flow_out, .next = compile->flows};
     compile->flows = pending;
     return PAWL_OK;

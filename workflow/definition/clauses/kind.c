@@ -12,14 +12,12 @@ static const char *const common_keys[] = {"if",      "input", "output",  "export
 
 enum { KIND_PARTS_MAX = sizeof((struct task_kind *)NULL)->parts / sizeof(char *) };
 
-enum pawl_error compile_kind_keys(struct compile *compile)
+void compile_kind_keys(struct compile *compile)
 {
     size_t count = sizeof common_keys / sizeof common_keys[0], used = 0;
     for (const struct task_kind *const *kind = compile->kinds; *kind != NULL; kind++)
         count += 1 + KIND_PARTS_MAX;
     struct key_rule *rules = arena_array(compile->arena, count + 1, sizeof *rules);
-    if (rules == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < sizeof common_keys / sizeof common_keys[0]; i++)
         rules[used++].name = common_keys[i];
     for (const struct task_kind *const *at = compile->kinds; *at != NULL; at++) {
@@ -30,7 +28,6 @@ enum pawl_error compile_kind_keys(struct compile *compile)
             rules[used++] = (struct key_rule){kind->parts[i], kind->refusal};
     }
     compile->keys = rules;
-    return PAWL_OK;
 }
 
 static bool kind_has_part(const struct task_kind *kind, const char *key)

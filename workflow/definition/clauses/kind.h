@@ -117,7 +117,7 @@ struct task_kind {
 };
 
 /* Put together compile->keys. */
-MUST_USE enum pawl_error compile_kind_keys(struct compile *compile);
+void compile_kind_keys(struct compile *compile);
 /* The kind of a task, which has no keys but those. PAWL_E_INVALID: it has none, or two. */
 MUST_USE enum pawl_error compile_kind(const struct compile *compile, struct bytes node,
                                       const struct task_kind **kind_out);

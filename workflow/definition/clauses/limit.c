@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "proto/memory/arena_try.h"
+#include "proto/base/arena_take.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
 #include "workflow/definition/read/compile.h"
@@ -392,8 +392,6 @@ enum pawl_error compile_limits(struct compile *compile)
         return PAWL_OK;
 
     struct limit *own = ARENA_NEW(compile->arena, struct limit);
-    if (own == NULL)
-        return PAWL_E_NO_MEMORY;
     compile->definition->run_limit = own;
     CHECK(compile, whole_read(compile, run_limit, &runs, own));
     return PAWL_OK;
@@ -429,17 +427,13 @@ enum pawl_error limit_key_fit(struct bytes text, struct arena *arena, struct byt
 enum pawl_error limit_key_of(struct bytes value, struct arena *arena, struct bytes *key_out)
 {
     struct buffer text = {0};
-    BUFFER_SCOPED(&text);
     struct bytes key;
     *key_out = bytes_of(NULL, 0);
     if (value_kind_of(value) == VALUE_NULL)
         return PAWL_OK;
     if (!value_string(value, &key)) {
         json_write(value, JSON_COMPACT, &text);
-        key = arena_copy(arena, buffer_bytes(&text));
-        const bool is_failed = text.is_failed || key.data == NULL;
-        if (is_failed)
-            return PAWL_E_NO_MEMORY;
+        key = arena_take(arena, &text);
     }
     return limit_key_fit(key, arena, key_out);
 }

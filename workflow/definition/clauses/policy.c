@@ -267,8 +267,6 @@ enum pawl_error compile_retry(struct compile *compile, struct bytes node,
     if (value_kind_of(node) == VALUE_STRING)
         TRY(compile_use(compile, compile->retries, "retries", node, &spec));
     struct retry_policy *policy = ARENA_NEW(compile->arena, struct retry_policy);
-    if (policy == NULL)
-        return PAWL_E_NO_MEMORY;
     const size_t error_count = compile->findings != NULL ? compile->findings->error_count : 0;
     policy->factor = 2;
     CHECK(compile, node_want_keys(compile, spec, "a retry policy", rules));
@@ -390,8 +388,6 @@ enum pawl_error compile_error(struct compile *compile, struct bytes node,
     if (value_kind_of(node) == VALUE_STRING)
         TRY(compile_use(compile, compile->errors, "errors", node, &spec));
     struct error_spec *error = ARENA_NEW(compile->arena, struct error_spec);
-    if (error == NULL)
-        return PAWL_E_NO_MEMORY;
     CHECK(compile, node_want_keys(compile, spec, "an error", rules));
     CHECK(compile, node_want(compile, spec, "an error", "type", &part));
     CHECK(compile, node_want(compile, spec, "an error", "status", &part));

@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "proto/memory/arena_try.h"
+#include "proto/base/arena_take.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
 #include "workflow/time/duration.h"
@@ -36,7 +36,7 @@ static enum pawl_error interval_read(struct compile *compile, struct bytes node,
     char text[32];
     (void)snprintf(text, sizeof text, "PT%gS", (double)schedule->interval_us / 1e6);
     schedule->text = arena_copy(compile->arena, bytes_string(text));
-    return schedule->text.data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+    return PAWL_OK;
 }
 
 static enum pawl_error cron_node_read(struct compile *compile, struct bytes node,
@@ -203,19 +203,16 @@ static enum pawl_error filters_check(const struct compile *compile, struct bytes
 }
 
 /* "order.paid, order.sent" */
-static enum pawl_error types_write(const struct compile *compile, struct schedule *schedule)
+static void types_write(const struct compile *compile, struct schedule *schedule)
 {
     struct buffer text = {.limit = 0};
-    BUFFER_SCOPED(&text);
     for (uint32_t i = 0; i < schedule->filter_count; i++) {
         const struct bytes type = schedule->filters[i].type;
         buffer_append(&text, ", ", i > 0 ? 2 : 0);
         buffer_append(&text, type.size > 0 ? type.data : (const uint8_t *)"*",
                       type.size > 0 ? type.size : 1);
     }
-    schedule->text = arena_copy(compile->arena, buffer_bytes(&text));
-    const bool is_failed = text.is_failed || schedule->text.data == NULL;
-    return is_failed ? PAWL_E_NO_MEMORY : PAWL_OK;
+    schedule->text = arena_take(compile->arena, &text);
 }
 
 static enum pawl_error events_read(struct compile *compile, struct bytes node,
@@ -236,7 +233,8 @@ static enum pawl_error events_read(struct compile *compile, struct bytes node,
     if (node_pair_next(&pairs, &events))
         CHECK(compile, filters_check(compile, events.value, schedule));
     schedule->input = bytes_of(no_events, sizeof no_events);
-    return types_write(compile, schedule);
+    types_write(compile, schedule);
+    return PAWL_OK;
 }
 
 /* ---- the whole ---- */
@@ -278,8 +276,6 @@ enum pawl_error compile_schedule(struct compile *compile, struct bytes node, str
                                             {"on", NULL},    {"read", NULL}, {NULL, NULL}};
     struct schedule *schedule = ARENA_NEW(compile->arena, struct schedule);
     struct bytes part;
-    if (schedule == NULL)
-        return PAWL_E_NO_MEMORY;
     *schedule = (struct schedule){.late_us = LATE_US, .input = value_empty_map};
     TRY(node_want_keys(compile, node, "'schedule'", rules));
     TRY(kind_read(compile, node, schedule));
@@ -333,7 +329,7 @@ static enum pawl_error timing_read(struct compile *compile, struct schedule *sch
     char text[32];
     (void)snprintf(text, sizeof text, "PT%.15gS", (double)schedule->interval_us / 1e6);
     schedule->text = arena_copy(compile->arena, bytes_string(text));
-    return schedule->text.data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+    return PAWL_OK;
 }
 
 enum pawl_error schedule_settings_read(struct bytes settings, struct arena *arena,
@@ -345,8 +341,6 @@ enum pawl_error schedule_settings_read(struct bytes settings, struct arena *aren
     struct compile compile = {.arena = arena, .document = settings, .diag = diag};
     struct schedule *schedule = ARENA_NEW(arena, struct schedule);
     struct bytes part;
-    if (schedule == NULL)
-        return PAWL_E_NO_MEMORY;
 
     *schedule = (struct schedule){.late_us = LATE_US, .input = value_empty_map};
     TRY(node_want_keys(&compile, settings, "a schedule", rules));

@@ -160,8 +160,6 @@ enum pawl_error compile_task_new(struct compile *compile, const struct task_plac
                             FINDING(compile, TOO_MANY, named_number("limit", OWN_TASKS_MAX)),
                             "a definition can have at most %d tasks", OWN_TASKS_MAX);
     struct task *task = ARENA_NEW(compile->arena, struct task);
-    if (task == NULL)
-        return PAWL_E_NO_MEMORY;
     static const struct task_kind unknown = {.key = ""};
     *task = (struct task){.kind = &unknown,
                           .index = compile->task_count,
@@ -223,18 +221,15 @@ struct list_place {
     uint32_t first; /* task of the list */
 };
 
-enum pawl_error compile_pointer(struct compile *compile, struct bytes owner, const char *part,
-                                uint32_t position, struct bytes name, struct bytes *pointer_out)
+void compile_pointer(struct compile *compile, struct bytes owner, const char *part,
+                     uint32_t position, struct bytes name, struct bytes *pointer_out)
 {
     const size_t room = owner.size + strlen(part) + name.size + 16;
     char *text = arena_alloc(compile->arena, room);
-    if (text == NULL)
-        return PAWL_E_NO_MEMORY;
     const int size =
         snprintf(text, room, "%.*s%s/%u/%.*s", (int)owner.size, (const char *)owner.data, part,
                  position, (int)name.size, (const char *)name.data);
     *pointer_out = bytes_of(text, (size_t)size);
-    return PAWL_OK;
 }
 
 static enum pawl_error extended_read(struct compile *compile, const struct task_place *place,
@@ -276,8 +271,8 @@ static enum pawl_error element_read(struct compile *compile, struct bytes node,
                             "an element of a task list must be one name with the task under it");
     CHECK(compile, name_check(compile, &pair, place->first));
     struct task_place at = {.name = pair.key, .source = pair.value, .owner = place->owner};
-    TRY(compile_pointer(compile, compile->tasks[place->owner]->pointer, place->pointer_part,
-                        place->position, pair.key, &at.pointer));
+    compile_pointer(compile, compile->tasks[place->owner]->pointer, place->pointer_part,
+                    place->position, pair.key, &at.pointer);
     return extended_read(compile, &at, task_out);
 }
 

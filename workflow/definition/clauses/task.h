@@ -198,9 +198,8 @@ MUST_USE enum pawl_error compile_task(struct compile *compile, const struct task
 MUST_USE enum pawl_error compile_task_new(struct compile *compile, const struct task_place *place,
                                           struct task **task_out);
 /* "/do/0/pay" and "/do" make "/do/0/pay/do/1/charge". */
-MUST_USE enum pawl_error compile_pointer(struct compile *compile, struct bytes owner,
-                                         const char *part, uint32_t position, struct bytes name,
-                                         struct bytes *pointer_out);
+void compile_pointer(struct compile *compile, struct bytes owner, const char *part,
+                     uint32_t position, struct bytes name, struct bytes *pointer_out);
 /* One that stands alone, with the extensions around it: no `then` in it names another. *task_out is
  * the outermost. */
 MUST_USE enum pawl_error compile_alone(struct compile *compile, const struct task_place *place,

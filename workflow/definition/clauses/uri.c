@@ -1,5 +1,6 @@
 #include "workflow/definition/clauses/uri.h"
 
+#include "proto/base/arena_take.h"
 #include "proto/memory/arena_try.h"
 #include "proto/reasons/reasons.h"
 #include "proto/text/json.h"
@@ -143,10 +144,8 @@ enum pawl_error compile_uri(struct compile *compile, struct bytes node, enum exp
         dot_segments_remove(text, &resolved);
     else
         buffer_append(&resolved, text.data, text.size);
-    enum pawl_error error = members_replace(compile, node, buffer_bytes(&resolved), &written);
-    whole = arena_copy(compile->arena, buffer_bytes(&written));
-    if (error == PAWL_OK && (resolved.is_failed || written.is_failed || whole.data == NULL))
-        error = PAWL_E_NO_MEMORY;
-    TRY(error);
+    TRY(members_replace(compile, node, buffer_bytes(&resolved), &written));
+    written.is_failed |= resolved.is_failed;
+    whole = arena_take(compile->arena, &written);
     return compile_text(compile, node, whole, place, out);
 }

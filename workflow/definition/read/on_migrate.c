@@ -47,8 +47,6 @@ static enum pawl_error updates_read(struct compile *compile, struct bytes node,
 
     struct node_elements updates = node_elements_of(node);
     spec->updates = arena_array(compile->arena, updates.left + 1, sizeof *spec->updates);
-    if (spec->updates == NULL)
-        return PAWL_E_NO_MEMORY;
 
     for (struct bytes update; node_element_next(&updates, &update);)
         TRY(update_read(compile, update, &spec->updates[spec->update_count++]));
@@ -61,8 +59,6 @@ enum pawl_error compile_on_migrate(struct compile *compile, struct bytes node)
         {"updates", NULL}, {"required", NULL}, {"optional", NULL}, {NULL, NULL}};
     struct on_migrate *spec = ARENA_NEW(compile->arena, struct on_migrate);
     struct bytes updates;
-    if (spec == NULL)
-        return PAWL_E_NO_MEMORY;
 
     TRY(node_want_keys(compile, node, "onMigrate", rules));
     TRY(node_want(compile, node, "onMigrate", "updates", &updates));

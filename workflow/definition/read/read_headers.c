@@ -2,12 +2,10 @@
 
 #include "workflow/definition/read/variable.h"
 
-enum pawl_error read_headers_note(struct compile *compile, struct bytes node,
-                                  const struct expression *expression)
+void read_headers_note(struct compile *compile, struct bytes node,
+                       const struct expression *expression)
 {
     struct header_site *site = ARENA_NEW(compile->arena, struct header_site);
-    if (site == NULL)
-        return PAWL_E_NO_MEMORY;
     *site = (struct header_site){.expression = expression,
                                  .task = compile->task,
                                  .node = node,
@@ -20,7 +18,6 @@ enum pawl_error read_headers_note(struct compile *compile, struct bytes node,
     else
         compile->header_sites = site;
     compile->last_header_site = site;
-    return PAWL_OK;
 }
 
 static struct header_site *site_after(const struct compile *compile, struct header_site *before)

@@ -5,8 +5,8 @@
 #include "workflow/definition/read/compile.h"
 
 /* Call this for each expression. It becomes compile->last_header_site. */
-MUST_USE enum pawl_error read_headers_note(struct compile *compile, struct bytes node,
-                                           const struct expression *expression);
+void read_headers_note(struct compile *compile, struct bytes node,
+                       const struct expression *expression);
 /* The next two apply to the expressions after `before`, an earlier compile->last_header_site. */
 /* Notes that their outputs are in a member with this key. */
 void read_headers_enclose(struct compile *compile, struct header_site *before, struct bytes key);

@@ -1,5 +1,6 @@
 #include "workflow/definition/read/secret.h"
 
+#include "proto/base/arena_take.h"
 #include "proto/memory/arena_try.h"
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/read/compile.h"
@@ -81,8 +82,8 @@ static enum pawl_error name_check(const struct compile *compile, struct bytes no
 }
 
 /* An array of one part, the secret. */
-static enum pawl_error secret_make(struct compile *compile, const struct bytes *names, size_t count,
-                                   struct template *out)
+static void secret_make(struct compile *compile, const struct bytes *names, size_t count,
+                        struct template *out)
 {
     struct buffer value = {.limit = 0};
     BUFFER_SCOPED(&value);
@@ -93,12 +94,9 @@ static enum pawl_error secret_make(struct compile *compile, const struct bytes *
     for (size_t i = 0; i < count; i++)
         pack_string(&value, names[i]);
     const struct bytes copy = arena_copy(compile->arena, buffer_bytes(&value));
-    if (part == NULL || copy.data == NULL)
-        return PAWL_E_NO_MEMORY;
     *part = (struct template){.kind = TEMPLATE_VALUE, .value = copy};
     *out = (struct template){
         .kind = TEMPLATE_ARRAY, .parts = part, .count = 1, .reads_dot = true, .has_secret = true};
-    return PAWL_OK;
 }
 
 enum pawl_error compile_secret(struct compile *compile, struct bytes node, struct bytes expression,
@@ -115,7 +113,8 @@ enum pawl_error compile_secret(struct compile *compile, struct bytes node, struc
     if (count == 0)
         return compile_secret_misplaced(compile, node);
     TRY(name_check(compile, node, names[0]));
-    return secret_make(compile, names, count, out);
+    secret_make(compile, names, count, out);
+    return PAWL_OK;
 }
 
 enum pawl_error compile_secret_use(struct compile *compile, struct bytes node, struct template *out)
@@ -123,7 +122,8 @@ enum pawl_error compile_secret_use(struct compile *compile, struct bytes node, s
     struct bytes name;
     TRY(node_want_string(compile, node, "the name of a secret", &name));
     TRY(name_check(compile, node, name));
-    return secret_make(compile, &name, 1, out);
+    secret_make(compile, &name, 1, out);
+    return PAWL_OK;
 }
 
 /* ---- where they are ---- */
@@ -173,8 +173,6 @@ enum pawl_error compile_argument_add(struct compile *compile, const char *key, s
 {
     struct template *parts = arena_array(compile->arena, map->count + 1, sizeof *parts);
     struct bytes *keys = arena_array(compile->arena, map->count + 1, sizeof *keys);
-    if (parts == NULL || keys == NULL)
-        return PAWL_E_NO_MEMORY;
     memcpy(parts, map->parts, map->count * sizeof *parts);
     memcpy(keys, map->keys, map->count * sizeof *keys);
     parts[map->count] = (struct template){.kind = TEMPLATE_VALUE, .value = value};
@@ -189,7 +187,7 @@ enum pawl_error compile_files_guard(struct compile *compile, struct bytes name,
                                     struct template *arguments)
 {
     struct template guard;
-    TRY(secret_make(compile, &name, 1, &guard));
+    secret_make(compile, &name, 1, &guard);
     TRY(compile_argument_add(compile, "requires", value_null, arguments));
 
     /* The parts are a copy that was just made. */
@@ -206,10 +204,8 @@ enum pawl_error compile_secret_places(struct compile *compile, struct template *
     const uint32_t count = places_add(arguments, &(struct way){.before = NULL}, &places);
     pack_array(&value, count);
     buffer_append(&value, places.data, places.size);
-    const struct bytes copy = arena_copy(compile->arena, buffer_bytes(&value));
-    const bool is_failed = places.is_failed || copy.data == NULL;
-    if (is_failed)
-        return PAWL_E_NO_MEMORY;
+    value.is_failed |= places.is_failed;
+    const struct bytes copy = arena_take(compile->arena, &value);
     return count > 0 ? compile_argument_add(compile, "secrets", copy, arguments) : PAWL_OK;
 }
 

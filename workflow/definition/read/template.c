@@ -137,7 +137,7 @@ static enum pawl_error expression_read(struct compile *compile, struct bytes nod
                                 "there is no time zone '%.*s'; write an IANA name such as "
                                 "Europe/Berlin, or an offset such as +02:00",
                                 TEXT_OF(zone));
-        TRY(read_headers_note(compile, node, *expression_out));
+        read_headers_note(compile, node, *expression_out);
         TRY(site_note(compile, node, *expression_out));
         return patterns_check(compile, node, *expression_out);
     }
@@ -321,8 +321,6 @@ enum pawl_error compile_outputs(struct compile *compile, struct bytes node,
     text = text_expression(text);
     TRY(template_of_expression(compile, node, text, place, out)); /* errors quote the user's text */
     uint8_t *array = arena_alloc(compile->arena, text.size + 4);
-    if (array == NULL)
-        return PAWL_E_NO_MEMORY;
     array[0] = '[';
     memcpy(array + 1, text.data, text.size);
     array[text.size + 1] = array[text.size + 2] = '\n'; /* ends a comment, also a continued one */
@@ -354,8 +352,6 @@ static size_t text_part_count(struct bytes text)
 static enum pawl_error text_of_secrets(struct compile *compile, struct template *out)
 {
     struct template *parts = arena_array(compile->arena, out->count, sizeof *parts);
-    if (parts == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < out->count; i++) {
         const struct template *part = &out->parts[i];
         parts[i] = part->has_secret ? part->parts[0]
@@ -377,8 +373,6 @@ static enum pawl_error template_of_text(struct compile *compile, struct bytes no
 {
     size_t count = text_part_count(text);
     struct template *parts = arena_array(compile->arena, count, sizeof *parts);
-    if (parts == NULL)
-        return PAWL_E_NO_MEMORY;
     *out = (struct template){.kind = TEMPLATE_TEXT, .parts = parts};
     for (size_t at = 0; at < text.size;) {
         size_t begin = expression_begin(text, at);
@@ -409,8 +403,6 @@ static enum pawl_error template_of_array(struct compile *compile, struct bytes n
 {
     struct node_elements elements = node_elements_of(node);
     struct template *parts = arena_array(compile->arena, elements.left, sizeof *parts);
-    if (parts == NULL)
-        return PAWL_E_NO_MEMORY;
     *out = (struct template){.kind = TEMPLATE_ARRAY, .value = node, .parts = parts};
     struct bytes element;
     while (node_element_next(&elements, &element)) {
@@ -426,8 +418,6 @@ static enum pawl_error template_of_map(struct compile *compile, struct bytes nod
     struct node_pairs pairs = node_pairs_of(node);
     struct template *parts = arena_array(compile->arena, pairs.left, sizeof *parts);
     struct bytes *keys = arena_array(compile->arena, pairs.left, sizeof *keys);
-    if (parts == NULL || keys == NULL)
-        return PAWL_E_NO_MEMORY;
     *out = (struct template){.kind = TEMPLATE_MAP, .value = node, .parts = parts, .keys = keys};
     struct node_pair pair;
     while (node_pair_next(&pairs, &pair)) {
@@ -488,20 +478,16 @@ enum pawl_error compile_template(struct compile *compile, struct bytes node,
                                  enum expression_place place, const struct template **template_out)
 {
     struct template *template = ARENA_NEW(compile->arena, struct template);
-    if (template == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(compile_part(compile, node, place, template));
     *template_out = template;
     return PAWL_OK;
 }
 
-enum pawl_error compile_within(struct compile *compile, const struct template *dot,
-                               const struct template *body, const struct template **template_out)
+void compile_within(struct compile *compile, const struct template *dot,
+                    const struct template *body, const struct template **template_out)
 {
     struct template *template = ARENA_NEW(compile->arena, struct template);
     struct template *parts = arena_array(compile->arena, 2, sizeof *parts);
-    if (template == NULL || parts == NULL)
-        return PAWL_E_NO_MEMORY;
     parts[0] = *dot;
     parts[1] = *body;
     *template = (struct template){.kind = TEMPLATE_WITHIN,
@@ -510,7 +496,6 @@ enum pawl_error compile_within(struct compile *compile, const struct template *d
                                   .slots = dot->slots | body->slots,
                                   .reads_dot = dot->reads_dot};
     *template_out = template;
-    return PAWL_OK;
 }
 
 static enum pawl_error filter_compile(struct compile *compile, struct bytes node,
@@ -523,8 +508,6 @@ static enum pawl_error filter_compile(struct compile *compile, struct bytes node
         return compile_fail(compile, node, PAWL_E_INVALID, REASON(EXPRESSION_REQUIRED),
                             "%s must be an expression or an object of expressions", what);
     struct template *template = ARENA_NEW(compile->arena, struct template);
-    if (template == NULL)
-        return PAWL_E_NO_MEMORY;
     struct bytes text;
     if (!value_string(node, &text))
         return PAWL_E_INTERNAL;

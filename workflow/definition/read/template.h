@@ -81,9 +81,8 @@ MUST_USE enum pawl_error compile_part(struct compile *compile, struct bytes node
 MUST_USE enum pawl_error compile_text(struct compile *compile, struct bytes node, struct bytes text,
                                       enum expression_place place, struct template *out);
 /* The body, in which `.` is what `dot` gives. */
-MUST_USE enum pawl_error compile_within(struct compile *compile, const struct template *dot,
-                                        const struct template *body,
-                                        const struct template **template_out);
+void compile_within(struct compile *compile, const struct template *dot,
+                    const struct template *body, const struct template **template_out);
 /* input.from, output.as, export.as: a string is an expression, an object a template. */
 MUST_USE enum pawl_error compile_filter(struct compile *compile, struct bytes node,
                                         enum expression_place place, const char *what,

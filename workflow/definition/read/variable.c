@@ -51,8 +51,6 @@ enum pawl_error compile_variable(struct compile *compile, struct bytes node, con
                             FINDING(compile, TOO_MANY, named_number("limit", VARIABLES_MAX)),
                             "more than %d variables of enclosing tasks", VARIABLES_MAX);
     const char *text = arena_string(compile->arena, name);
-    if (text == NULL)
-        return PAWL_E_NO_MEMORY;
     *slot_out = SLOT_TASKS_FIRST + compile->variable_count;
     compile->variables[compile->variable_count++] = text;
     compile->error_slots &= ~((uint64_t)1 << *slot_out);

@@ -30,8 +30,8 @@ struct scan {
 };
 
 /* Sets `use_out` to NULL if the list is full. */
-static enum pawl_error use_find(struct scan *scan, struct bytes definition, struct bytes version,
-                                struct use **use_out)
+static void use_find(struct scan *scan, struct bytes definition, struct bytes version,
+                     struct use **use_out)
 {
     struct arena *arena = scan->query->arena;
     for (size_t i = scan->use_count; i-- > 0;) {
@@ -39,24 +39,21 @@ static enum pawl_error use_find(struct scan *scan, struct bytes definition, stru
         if (bytes_equal((*use_out)->version, version) &&
             bytes_equal((*use_out)->definition, definition) &&
             bytes_equal((*use_out)->namespace_name, scan->namespace_name))
-            return PAWL_OK;
+            return;
     }
 
     *use_out = NULL;
     if (scan->use_count == VERSIONS_MAX) {
         scan->is_truncated = true;
-        return PAWL_OK;
+        return;
     }
 
     const struct use use = {.namespace_name = scan->namespace_name,
                             .definition = arena_copy(arena, definition),
                             .version = arena_copy(arena, version)};
-    if (use.definition.data == NULL || use.version.data == NULL ||
-        !ARENA_RESERVE(arena, &scan->uses, &scan->use_capacity, scan->use_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(arena, &scan->uses, &scan->use_capacity, scan->use_count + 1);
     *use_out = &scan->uses[scan->use_count++];
     **use_out = use;
-    return PAWL_OK;
 }
 
 static enum pawl_error run_note(struct scan *scan, const struct row *indexed)
@@ -68,7 +65,7 @@ static enum pawl_error run_note(struct scan *scan, const struct row *indexed)
         return PAWL_E_CORRUPT;
 
     TRY(find_header(&scan->rows, id, &run));
-    TRY(use_find(scan, run.definition, run.version, &use));
+    use_find(scan, run.definition, run.version, &use);
     if (use != NULL)
         use->run_count++;
     return PAWL_OK;
@@ -88,7 +85,7 @@ static enum pawl_error schedule_note(struct scan *scan, const struct row *stored
         TRY(changes_get(&scan->rows, TABLE_LATEST,
                         key_name(scan->rows.arena, place.namespace_name, definition),
                         &row.version));
-    TRY(use_find(scan, definition, row.version, &use));
+    use_find(scan, definition, row.version, &use);
     if (use != NULL)
         use->schedule_count++;
     return PAWL_OK;
@@ -103,8 +100,6 @@ static enum pawl_error rows_count(struct scan *scan, enum row_table table, struc
     size_t count;
 
     for (struct bytes begin = prefix; scan->row_count < ROWS_MAX; scan->row_count += PAGE_ROWS) {
-        if (begin.data == NULL || end.data == NULL)
-            return PAWL_E_NO_MEMORY;
         TRY(view->scan(view->self, table, begin, end, PAGE_ROWS, rows, &count));
         for (size_t i = 0; i < count; i++) {
             arena_reset(scan->rows.arena);

@@ -29,9 +29,7 @@ struct ledger {
 
 static enum pawl_error work_add(struct ledger *ledger, struct work work)
 {
-    if (!ARENA_RESERVE(ledger->query->arena, &ledger->entries, &ledger->capacity,
-                       ledger->count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(ledger->query->arena, &ledger->entries, &ledger->capacity, ledger->count + 1);
 
     ledger->entries[ledger->count++] = work;
     return PAWL_OK;

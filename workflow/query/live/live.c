@@ -79,12 +79,10 @@ enum pawl_error wf_live_attempt(const struct view *view, struct id128 session,
     return ancestors_find(&rows, &run.row, attempt_out);
 }
 
-static enum pawl_error assignments_pack(struct query *query, const struct run_row *row)
+static void assignments_pack(struct query *query, const struct run_row *row)
 {
     const size_t token_count = run_status_is_open(row->status) ? row->tokens.count : 0;
     uint8_t *keys = arena_room(query->arena, (token_count + 1) * LIVE_ASSIGNMENT_BYTES);
-    if (keys == NULL)
-        return PAWL_E_NO_MEMORY;
 
     const struct token_row *tokens = row->tokens.elements;
     size_t size = 0;
@@ -99,7 +97,6 @@ static enum pawl_error assignments_pack(struct query *query, const struct run_ro
 
     pack_text(query->scratch, "assigned");
     pack_binary(query->scratch, bytes_of(keys, size));
-    return PAWL_OK;
 }
 
 enum pawl_error query_live(struct query *query, const struct query_run *run, struct bytes outcome,
@@ -110,7 +107,7 @@ enum pawl_error query_live(struct query *query, const struct query_run *run, str
     const struct counted answer = counted_map(out);
     pack_text(out, "first");
     pack_binary(out, id128_bytes(&first));
-    TRY(assignments_pack(query, &run->row));
+    assignments_pack(query, &run->row);
     pack_optional_value(out, "outcome", outcome);
     TRY(query_state_pack(query, run));
     counted_close(answer);

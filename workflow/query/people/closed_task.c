@@ -51,7 +51,7 @@ static bool is_opening(const struct closure *closure, const struct journal_event
 static enum pawl_error kept(struct query *query, struct bytes value, struct bytes *copy_out)
 {
     *copy_out = arena_copy(query->arena, value);
-    return copy_out->size == value.size ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 static enum pawl_error opening_note(struct query *query, const struct journal_record *record,
@@ -139,11 +139,10 @@ static enum pawl_error closure_read(struct query *query, struct closure *closure
         return PAWL_OK;
 
     TRY(history_visit_run(query, closure->run, &ending));
-    enum pawl_error error =
-        wf_human_arguments_read(query->arena, closure->arguments, task_out, nullptr);
-    if (error == PAWL_OK && closure->reassigned.size > 0)
-        error = wf_human_candidates_read(query->arena, closure->reassigned, task_out, nullptr);
-    return error == PAWL_E_NO_MEMORY ? error : PAWL_OK;
+    if (wf_human_arguments_read(query->arena, closure->arguments, task_out, nullptr) == PAWL_OK &&
+        closure->reassigned.size > 0)
+        (void)!wf_human_candidates_read(query->arena, closure->reassigned, task_out, nullptr);
+    return PAWL_OK;
 }
 
 /* Finds the decision of that time, if the request's page shows decisions. */
@@ -176,8 +175,6 @@ static enum pawl_error last_task_note(struct query *query, const struct journal_
 
         const enum pawl_error error =
             wf_human_arguments_read(query->arena, events[i].value, &task, nullptr);
-        if (error == PAWL_E_NO_MEMORY)
-            return error;
         visit->is_done = error == PAWL_OK &&
                          wf_human_standing(&task, last->viewer) == HUMAN_CANDIDATE &&
                          wf_human_id_parse(events[i].detail, &run, &last->number);

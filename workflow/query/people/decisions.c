@@ -56,9 +56,7 @@ static enum pawl_error event_note(struct query *query, const struct query_run *r
         if (decided->step != event.step || decided->arguments.size > 0)
             continue;
         decided->arguments = arena_copy(query->arena, event.value);
-        return decided->arguments.size == event.value.size
-                   ? title_find(query, run, event.detail, decided)
-                   : PAWL_E_NO_MEMORY;
+        return title_find(query, run, event.detail, decided);
     }
     if (event.kind != EV_STEP_COMPLETED || !bytes_equal(event.type, BYTES_LITERAL("pawl.human")))
         return PAWL_OK;
@@ -78,10 +76,7 @@ static enum pawl_error event_note(struct query *query, const struct query_run *r
                                     .is_outdated =
                                         returns_outdate(walk->returns, event.task, event.items)};
     walk->decided[walk->count++] = decided;
-    return decided.task.size == event.task.size && decided.items.size == event.items.size &&
-                   decided.output.size == event.value.size
-               ? PAWL_OK
-               : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 static enum pawl_error exit_note(struct query *query, struct walk *walk,
@@ -152,8 +147,6 @@ enum pawl_error decisions_find(struct query *query, const struct query_run *run,
                                struct request_history *history_out)
 {
     struct walk *walk = ARENA_NEW(query->arena, struct walk);
-    if (walk == NULL)
-        return PAWL_E_NO_MEMORY;
     walk->tasks = tasks;
     walk->run = run;
     TRY(history_walk(query, walk));

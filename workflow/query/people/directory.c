@@ -50,8 +50,6 @@ static enum pawl_error entry_add(struct query *query, const struct row *stored,
         return PAWL_OK;
 
     struct directory_entry *entry = ARENA_NEW(query->arena, struct directory_entry);
-    if (entry == NULL)
-        return PAWL_E_NO_MEMORY;
     *entry = (struct directory_entry){.next = directory->first,
                                       .viewer = task_viewer_of(&row),
 
@@ -68,8 +66,6 @@ enum pawl_error directory_read(struct query *query, struct directory *directory_
     const struct bytes none = {NULL, 0}, end = issued_key(query->arena, ISSUED_BY_NAME, none);
     struct row *rows = arena_array(query->arena, ROWS_MAX, sizeof *rows);
     size_t count, i = 0;
-    if (rows == NULL || end.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_CREDENTIAL, none, end, ROWS_MAX, rows, &count));
 
     static const enum issued_kind contacts[] = {ISSUED_CANDIDATE, ISSUED_REQUESTER};

@@ -17,8 +17,6 @@ enum pawl_error change_list_note(struct query *query, const struct journal_recor
 
     struct field_changes *changes = ARENA_NEW(query->arena, struct field_changes);
     const struct bytes fields = arena_copy(query->arena, record->changed_fields);
-    if (changes == nullptr || fields.data == nullptr)
-        return PAWL_E_NO_MEMORY;
 
     *changes =
         (struct field_changes){.next = list->oldest, .time_us = record->time_us, .fields = fields};

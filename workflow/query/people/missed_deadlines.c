@@ -52,7 +52,7 @@ static enum pawl_error title_note(struct query *query, const struct journal_even
         /* The event lasts only as long as its record. */
         const struct bytes title = wf_human_title(opening->value);
         each->title = arena_copy(query->arena, title);
-        return each->title.size == title.size ? PAWL_OK : PAWL_E_NO_MEMORY;
+        return PAWL_OK;
     }
     return PAWL_OK;
 }
@@ -73,8 +73,6 @@ enum pawl_error missed_deadlines_note(struct query *query, const struct journal_
     }
 
     struct missed_deadline *noted = ARENA_NEW(query->arena, struct missed_deadline);
-    if (noted == NULL)
-        return PAWL_E_NO_MEMORY;
 
     *noted = (struct missed_deadline){
         .next = missed->oldest, .time_us = record->time_us, .step = events[index].step};

@@ -75,11 +75,9 @@ static enum pawl_error key_next(struct query *query, enum row_table table, struc
     const struct bytes begin = arena_next(query->arena, *key), end = key_end(query->arena, prefix);
     struct row row;
     size_t count;
-    if (prefix.data == NULL || key->data == NULL || begin.data == NULL || end.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, table, begin, end, 1, &row, &count));
     *key = count > 0 ? arena_copy(query->arena, row.key) : bytes_of(NULL, 0);
-    return count > 0 && key->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+    return PAWL_OK;
 }
 
 /* ---- forms ---- */
@@ -221,8 +219,6 @@ static enum pawl_error streams_open(struct query *query, const struct msg_tasks 
         if (space.size == 0)
             return PAWL_OK;
         struct stream *stream = ARENA_NEW(query->arena, struct stream);
-        if (stream == NULL)
-            return PAWL_E_NO_MEMORY;
         stream->next = *first;
         stream->prefix = wf_submission_key(query->arena, space, requester, NULL);
         stream->key = wf_submission_key(query->arena, space, requester,

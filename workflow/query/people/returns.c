@@ -73,8 +73,6 @@ enum pawl_error return_note(struct query *query, struct bytes tasks,
     const struct bytes value = arena_copy(query->arena, event->value);
     const struct bytes items = arena_copy(query->arena, event->items);
     struct request_return *noted = ARENA_NEW(query->arena, struct request_return);
-    if (noted == NULL || value.size != event->value.size || items.size != event->items.size)
-        return PAWL_E_NO_MEMORY;
 
     problem_unpack(value, &error);
     if (error.status != STATUS_BACK || !bytes_have_prefix(error.type, prefix))

@@ -145,8 +145,6 @@ enum pawl_error task_decided_show(struct query *query, const struct msg_tasks *a
     const struct bytes decider = wf_decider_name(query->arena, &asked->viewer);
     struct query_run found = {.id = run};
     struct human_task task = {.number = 0};
-    if (decider.data == NULL)
-        return PAWL_E_NO_MEMORY;
 
     enum pawl_error error = find_run(&query->rows, run, &found.row);
     if (error == PAWL_OK)

@@ -105,7 +105,7 @@ static enum pawl_error message_count(struct grouping *grouping, struct error_gro
 
     const struct bytes copy = arena_copy(&grouping->arena, detail);
     group->messages[group->message_count++] = (struct message_count){copy, 1};
-    return copy.size == detail.size ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 static enum pawl_error incident_count(struct grouping *grouping, struct bytes key)
@@ -123,8 +123,7 @@ static enum pawl_error incident_count(struct grouping *grouping, struct bytes ke
     if (at == DISTINCT_MAX)
         return PAWL_OK;
     if (at == grouping->count) {
-        if (!ARENA_RESERVE(&grouping->arena, &grouping->groups, &grouping->capacity, at + 1))
-            return PAWL_E_NO_MEMORY;
+        ARENA_RESERVE(&grouping->arena, &grouping->groups, &grouping->capacity, at + 1);
         grouping->groups[grouping->count++] =
             (struct error_group){.id = error.group, .example = place};
     }
@@ -173,8 +172,6 @@ static enum pawl_error groups_pack(struct query *query, struct grouping *groupin
 
     *count_out = 0;
     for (size_t found = SCAN_ROWS; found == SCAN_ROWS && *count_out < max;) {
-        if (begin.data == NULL || end.data == NULL)
-            return PAWL_E_NO_MEMORY;
         TRY(view->scan(view->self, TABLE_STOPPED, begin, end, SCAN_ROWS, rows, &found));
         for (size_t i = 0; i < found && *count_out < max; i++, ++*count_out)
             TRY(incident_count(grouping, rows[i].key));

@@ -50,8 +50,6 @@ static enum pawl_error tasks_pack(struct query *query, const struct run_row *row
     const struct definition *definition;
     struct bytes *paths = arena_array(scratch, row->tokens.count + 1, sizeof *paths);
     uint32_t count = 0;
-    if (paths == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(definition_of(query, row, scratch, &definition));
     for (size_t i = 0; i < row->tokens.count; i++) {
         const struct token_row *token = &tokens[i];
@@ -81,12 +79,10 @@ struct key_list {
     size_t count, capacity;
 };
 
-static enum pawl_error key_add(struct key_list *found, struct bytes key)
+static void key_add(struct key_list *found, struct bytes key)
 {
-    if (!ARENA_RESERVE(found->rows.arena, &found->keys, &found->capacity, found->count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(found->rows.arena, &found->keys, &found->capacity, found->count + 1);
     found->keys[found->count++] = key;
-    return PAWL_OK;
 }
 
 static enum pawl_error keys_collect(struct key_list *found, struct id128 run)
@@ -104,7 +100,7 @@ static enum pawl_error keys_collect(struct key_list *found, struct id128 run)
     const struct unknown_step *steps = list.steps.elements;
     for (size_t i = 0; i < list.steps.count && found->count < UNKNOWN_KEYS_MAX; i++) {
         if (id128_is_none(steps[i].child))
-            TRY(key_add(found, steps[i].key));
+            key_add(found, steps[i].key);
         else
             TRY(keys_collect(found, steps[i].child));
     }
@@ -118,7 +114,7 @@ static enum pawl_error undo_keys_collect(struct key_list *found, const struct qu
         struct bytes key;
         TRY(query_doubtful_undo_key(&found->rows, run->id, &tokens[i], &key));
         if (key.size > 0)
-            TRY(key_add(found, key));
+            key_add(found, key);
     }
     return PAWL_OK;
 }
@@ -205,9 +201,7 @@ static enum pawl_error task_count(struct task_counts *counts, struct arena *aren
     }
     if (at == counts->count || !bytes_equal(counts->tasks[at].path, path)) {
         const struct task_count added = {.path = arena_copy(arena, path)};
-        if (added.path.data == NULL ||
-            !ARENA_RESERVE(arena, &counts->tasks, &counts->capacity, counts->count + 1))
-            return PAWL_E_NO_MEMORY;
+        ARENA_RESERVE(arena, &counts->tasks, &counts->capacity, counts->count + 1);
         memmove(&counts->tasks[at + 1], &counts->tasks[at], (counts->count - at) * sizeof added);
         counts->tasks[at] = added;
         counts->count++;

@@ -15,8 +15,6 @@ static enum pawl_error has_rows(const struct search *search, struct bytes name, 
     for (size_t i = 0; i < search->space_count && count == 0; i++) {
         const struct bytes begin = key_search(search->arena, search->spaces[i], name, NULL, NULL);
         const struct bytes end = key_end(search->arena, begin);
-        if (begin.data == NULL || end.data == NULL)
-            return PAWL_E_NO_MEMORY;
         TRY(search->view->scan(search->view->self, TABLE_SEARCH, begin, end, 1, &row, &count));
     }
     *has_out = count > 0;
@@ -49,8 +47,6 @@ static enum pawl_error names_offer(const struct search *search, struct bytes spa
     struct row row;
     size_t count = 1;
     for (int i = 0; i < NAMES_MAX; i++) {
-        if (begin.data == NULL || end.data == NULL)
-            return PAWL_E_NO_MEMORY;
         TRY(search->view->scan(search->view->self, TABLE_SEARCH, begin, end, 1, &row, &count));
         if (count == 0)
             return PAWL_OK;
@@ -90,5 +86,5 @@ enum pawl_error names_note(struct search *search, const struct filter *filter,
     snprintf(text, sizeof text, "no workflow has an attribute '%.*s'%s", (int)name.size,
              (const char *)name.data, suggestion.text);
     *note_out = arena_copy(search->arena, bytes_string(text));
-    return note_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }

@@ -81,8 +81,7 @@ static size_t undone_find(const struct search *search, struct bytes task)
 static enum pawl_error later_keep(struct search *search, const struct journal_event *event)
 {
     struct arena *arena = search->query->arena;
-    if (!ARENA_RESERVE(arena, &search->later, &search->later_capacity, search->later_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(arena, &search->later, &search->later_capacity, search->later_count + 1);
     struct journal_event *kept = &search->later[search->later_count++];
     *kept = *event;
     if (event->kind == EV_EVENT_TAKEN)
@@ -96,7 +95,7 @@ static enum pawl_error fork_look(struct search *search, struct bytes fork)
     if (!value_map_is_true(fork, BYTES_LITERAL("undoes")))
         (void)id128_parse(value_map_string(fork, BYTES_LITERAL("from")), &past->keeper);
     past->origin = arena_copy(search->query->arena, fork);
-    return past->origin.size == fork.size ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 static enum pawl_error later_look(struct search *search, const struct journal_event *event)
@@ -110,9 +109,8 @@ static enum pawl_error later_look(struct search *search, const struct journal_ev
         return fork_look(search, event->value);
     if (!is_undo || undone_find(search, event->task) < search->undone_count)
         return PAWL_OK;
-    if (!ARENA_RESERVE(query->arena, &search->undone, &search->undone_capacity,
-                       search->undone_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(query->arena, &search->undone, &search->undone_capacity,
+                  search->undone_count + 1);
     search->undone[search->undone_count++] = arena_copy(query->arena, event->task);
     return PAWL_OK;
 }
@@ -157,9 +155,8 @@ static enum pawl_error signal_look(struct search *search, struct signal_search *
     struct list *signals = &search->past.signals.events;
     if (event.kind == EV_EVENT_FORWARDED || event.kind == EV_EVENT_DROPPED ||
         (event.kind == EV_EVENT_TAKEN && !are_concurrent(event.task, search->past.task))) {
-        if (!ARENA_RESERVE(arena, &found->consumed, &found->consumed_capacity,
-                           found->consumed_count + 1))
-            return PAWL_E_NO_MEMORY;
+        ARENA_RESERVE(arena, &found->consumed, &found->consumed_capacity,
+                      found->consumed_count + 1);
         found->consumed[found->consumed_count++] = event.detail;
     }
     if (event.kind != EV_EVENT_RECEIVED)
@@ -172,8 +169,7 @@ static enum pawl_error signal_look(struct search *search, struct signal_search *
     search->bytes += event.value.size;
     if (signals->count == ARRIVALS_MAX || search->bytes > PAST_BYTES_MAX)
         return signals_reject(search);
-    if (!ARENA_RESERVE(arena, &found->signals, &found->signal_capacity, signals->count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(arena, &found->signals, &found->signal_capacity, signals->count + 1);
     found->signals[signals->count++] = event;
     signals->elements = found->signals;
     return PAWL_OK;
@@ -235,9 +231,8 @@ static enum pawl_error values_fill(struct search *search, struct journal_record 
 static enum pawl_error record_add(struct search *search, const struct journal_record *record)
 {
     struct query *query = search->query;
-    if (!ARENA_RESERVE(query->arena, &search->records, &search->record_capacity,
-                       search->record_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(query->arena, &search->records, &search->record_capacity,
+                  search->record_count + 1);
     struct journal_record *added = &search->records[search->record_count++];
     *added = *record;
     TRY(values_fill(search, added));
@@ -260,7 +255,7 @@ static enum pawl_error record_search(struct search *search, struct journal_recor
         if (is_cut(search, &events[i])) {
             search->past.task = arena_copy(search->query->arena, events[i].task);
             record->events.count = i;
-            return search->past.task.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+            return PAWL_OK;
         }
         const bool is_skipped = events[i].kind == EV_EVENT_DROPPED &&
                                 events->kind == EV_CONTROLLED &&

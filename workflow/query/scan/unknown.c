@@ -144,8 +144,6 @@ enum pawl_error query_unknown_pack(struct query *query, const struct query_run *
     if (run->row.unknown_count == 0)
         return PAWL_OK;
     struct listing *listing = ARENA_NEW(query->arena, struct listing);
-    if (listing == NULL)
-        return PAWL_E_NO_MEMORY;
     listing->query = query;
     listing->namespace_name = run->row.namespace_name;
 

@@ -119,7 +119,7 @@ bool wf_writes_concern_version(const struct row_write *writes, size_t count,
 static enum pawl_error text_keep(struct scan *scan, struct bytes text, struct bytes *kept_out)
 {
     *kept_out = arena_copy(scan->query->arena, text);
-    return kept_out->size == text.size ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 static enum pawl_error version_get(struct scan *scan, struct bytes version,
@@ -193,8 +193,6 @@ static enum pawl_error definition_scan(struct scan *scan, struct row row)
     struct definition_row stored;
     const struct bytes prefix =
         key_definition(&scan->row_arena, target->namespace_name, target->name, bytes_of("", 0));
-    if (prefix.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(codec_decode(&schema_definition_row, row.value, &scan->row_arena, &stored, NULL));
     if (bytes_have_prefix(row.key, prefix)) {
         const struct bytes version =
@@ -263,7 +261,7 @@ static enum pawl_error page_scan(struct scan *scan)
         stage_end(target);
     } else {
         target->next = arena_next(scan->query->arena, rows[done - 1].key);
-        return target->next.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+        return PAWL_OK;
     }
     return PAWL_OK;
 }

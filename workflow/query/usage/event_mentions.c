@@ -65,8 +65,6 @@ static enum pawl_error page_read(struct query *query, struct page *page)
     for (size_t read_bytes = 0; read_bytes < PAGE_EVENT_BYTES;) {
         const struct event_number next = {page->last.index, page->last.ordinal + 1};
         const struct bytes begin = key_event(query->arena, page->space, next);
-        if (begin.data == NULL || (end.data == NULL && !page->is_of_all))
-            return PAWL_E_NO_MEMORY;
 
         struct row row;
         size_t count;

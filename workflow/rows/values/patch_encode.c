@@ -176,8 +176,6 @@ enum pawl_error patch_encode(const struct patch *base, struct bytes base_value, 
     if (size * 4 > value.size * 3)
         return PAWL_OK;
     uint8_t *row = arena_room(arena, size);
-    if (row == NULL)
-        return PAWL_E_NO_MEMORY;
     assert(patch.source_count > 1 && patch.value_bytes == value.size);
     patch_write(&patch, value, literals_at, row);
     if (node_count > 0)

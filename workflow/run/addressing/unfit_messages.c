@@ -32,7 +32,7 @@ static enum pawl_error entry_add(struct decide *decide, struct run *run, const s
                                        .type = type,
                                        .key = key_of(decide, run, sum),
                                        .cause = LISTED_UNFIT};
-    return entry.key.data != nullptr ? wf_unknown_add(decide, run, &entry) : PAWL_E_NO_MEMORY;
+    return wf_unknown_add(decide, run, &entry);
 }
 
 enum pawl_error wf_unfit_type_list(struct decide *decide, struct run *run, const struct task *task,
@@ -54,6 +54,5 @@ enum pawl_error wf_unfit_signal_unlist(struct decide *decide, struct run *run, s
         return PAWL_OK;
 
     const struct bytes key = key_of(decide, run, signal_sum(signal));
-    return key.data != nullptr ? wf_unknown_change(decide, run, key, UNKNOWN_COMPLETED)
-                               : PAWL_E_NO_MEMORY;
+    return wf_unknown_change(decide, run, key, UNKNOWN_COMPLETED);
 }

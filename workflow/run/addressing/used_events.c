@@ -53,8 +53,6 @@ enum pawl_error wf_event_use_record(struct decide *decide, const struct run *run
 
     const size_t count = id->uses.count;
     struct event_use *uses = arena_array(decide->arena, count + 1, sizeof *uses);
-    if (uses == nullptr)
-        return PAWL_E_NO_MEMORY;
     if (count > 0)
         memcpy(uses, id->uses.elements, count * sizeof *uses);
     uses[count] = (struct event_use){.definition = wf_sum(0, run->row.definition),

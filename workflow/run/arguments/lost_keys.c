@@ -78,8 +78,6 @@ static enum pawl_error key_claim(struct decide *decide, const struct run *run,
 {
     struct bytes identity, owner;
     uint8_t *sum = arena_alloc(decide->arena, sizeof(uint64_t));
-    if (sum == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(wf_idempotency_key(decide->arena, run->id, step, &identity));
     le64_put(sum, wf_sum(0, identity));
 
@@ -111,8 +109,6 @@ static enum pawl_error sibling_claim(struct decide *decide, const struct run *ru
         return PAWL_OK;
 
     uint8_t *own = arena_alloc(decide->arena, ROW_BYTES);
-    if (own == NULL)
-        return PAWL_E_NO_MEMORY;
     le64_put(own, wf_sum(0, arguments));
     memcpy(own + CHILD_AT, &run->id, sizeof run->id);
 
@@ -186,8 +182,6 @@ static enum pawl_error reuse_find(struct decide *decide, const struct run *run,
 
     struct bytes identity, first;
     uint8_t *own = arena_alloc(decide->arena, ROW_BYTES);
-    if (own == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(wf_idempotency_key(decide->arena, run->id, step, &identity));
     le64_put(own + STEP_AT, wf_sum(0, identity));
     le64_put(own + ARGUMENTS_AT, wf_sum(0, arguments));

@@ -59,19 +59,16 @@ static uint64_t recorded_due_us(const struct run *run, struct id128 child)
     return 0;
 }
 
-static enum pawl_error child_append(struct decide *decide, struct run *run,
-                                    const struct stopping_child *child)
+static void child_append(struct decide *decide, struct run *run, const struct stopping_child *child)
 {
     struct list *list = &run->row.stopping.children;
     struct stopping_child *children = list->elements;
     if (run->stopping_capacity < list->count)
         run->stopping_capacity = list->count;
-    if (!ARENA_RESERVE(decide->arena, &children, &run->stopping_capacity, list->count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(decide->arena, &children, &run->stopping_capacity, list->count + 1);
 
     children[list->count] = *child;
     *list = (struct list){children, list->count + 1};
-    return PAWL_OK;
 }
 
 enum pawl_error wf_child_capture(struct decide *decide, struct run *run, const struct token *token,
@@ -106,7 +103,8 @@ enum pawl_error wf_child_capture(struct decide *decide, struct run *run, const s
         child.item = pending->item;
     }
     wf_stopping_remove(run, child.id);
-    return child_append(decide, run, &child);
+    child_append(decide, run, &child);
+    return PAWL_OK;
 }
 
 void wf_stopping_backdate(struct run *run, size_t first, uint32_t operation)

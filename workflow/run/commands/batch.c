@@ -37,8 +37,6 @@ enum pawl_error wf_batch_get(struct changes *changes, struct bytes namespace_nam
 {
     struct batch batch = {.key = key_name(changes->arena, namespace_name, id128_bytes(&id)),
                           .id = id};
-    if (batch.key.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(changes_get_row(changes, TABLE_BATCH, batch.key, &schema_batch_row, &batch.row));
     batch.progress = batch.row.end;
     if (batch.row.end.state == 0)
@@ -252,8 +250,6 @@ static enum pawl_error outputs_check(struct decide *decide, const struct batch_r
         return option_reject(decide, "outputs", "a step that did not happen has no result");
 
     struct bytes *keys = arena_array(decide->arena, row->listed_count + 1, sizeof *keys);
-    if (keys == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0, offset = 0; i < row->listed_count; offset += keys[i++].size + 1)
         keys[i] = batch_entry_at(row->asked.list, offset);
     qsort(keys, row->listed_count, sizeof *keys, by_bytes);
@@ -315,8 +311,6 @@ static enum pawl_error room_make(struct decide *decide, const struct msg_batch *
     const struct bytes end = key_end(decide->arena, begin);
     struct row *rows = arena_array(decide->arena, KEPT_MAX, sizeof *rows);
     size_t count;
-    if (rows == NULL || begin.data == NULL || end.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_BATCH, begin, end, KEPT_MAX, rows, &count));
     for (size_t i = 0; i < count && asked->control.act == CONTROL_SETTLE; i++)
         TRY(settling_check(decide, &rows[i]));
@@ -401,7 +395,7 @@ enum pawl_error wf_batch_release(struct decide *decide, struct run *run, struct 
                           .row = {.asked = asked, .begun_us = decide->context->now_us}};
 
     run->release = batch.id;
-    return asked.query.data != NULL ? batch_store(decide, &batch) : PAWL_E_NO_MEMORY;
+    return batch_store(decide, &batch);
 }
 
 static enum pawl_error batch_begin(struct decide *decide, struct bytes namespace_name)
@@ -423,8 +417,8 @@ static enum pawl_error batch_begin(struct decide *decide, struct bytes namespace
     TRY(outputs_check(decide, &batch.row));
     TRY(event_make(decide, batch.id, asked));
     if (decide->context->evaluated != NULL) { /* the evaluation continues with this row */
-        decide->decision->answer = codec_encode_in(decide->arena, &schema_batch_row, &batch.row);
-        return decide->decision->answer.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+        decide->decision->answer = wf_encode(decide, &schema_batch_row, &batch.row);
+        return PAWL_OK;
     }
     TRY(batch_store(decide, &batch));
     return answer_make(decide, &batch);

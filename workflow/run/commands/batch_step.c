@@ -256,8 +256,6 @@ static enum pawl_error refusal_count(struct decide *decide, struct batch_progres
         stable = NO_REASON;
     if (refusal == NULL) {
         struct batch_refusal *all = arena_array(decide->arena, refusals->count + 1, sizeof *all);
-        if (all == NULL)
-            return PAWL_E_NO_MEMORY;
         if (refusals->count > 0)
             memcpy(all, refusals->elements, refusals->count * sizeof *all);
         refusal = &all[refusals->count];
@@ -290,8 +288,6 @@ static enum pawl_error children_count(struct decide *decide, struct descendants 
     const struct child_run *earlier = all->remaining.elements, *added = found->remaining.elements;
     struct child_run *listed = arena_array(decide->arena, LISTED_MAX, sizeof *listed);
     size_t count = 0;
-    if (listed == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < all->remaining.count && count < LISTED_MAX; i++)
         listed[count++] = earlier[i];
     for (size_t i = 0; i < found->remaining.count && count < LISTED_MAX; i++)
@@ -370,7 +366,7 @@ static enum pawl_error change_describe(struct decide *decide, struct bytes *deta
             wf_text(decide, "%.*s; %.*s", (int)detail_out->size, (const char *)detail_out->data,
                     (int)message.size, (const char *)message.data);
     }
-    return detail_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 /* Takes the step as a running batch would, answers {outcome, detail, reason, values}, and discards

@@ -36,10 +36,7 @@ static enum pawl_error look_at(struct decide *decide, const struct row *row, str
                                bool deletes_expired, struct found *found)
 {
     struct credential_row credential;
-    const enum pawl_error error =
-        codec_decode(&schema_credential_row, row->value, decide->arena, &credential, NULL);
-    if (error != PAWL_OK)
-        return error == PAWL_E_NO_MEMORY ? error : PAWL_E_CORRUPT;
+    TRY(wf_decode(decide, &schema_credential_row, row->value, &credential));
     if (deletes_expired && credential.expires_us != 0 &&
         credential.expires_us <= decide->context->now_us)
         return credential_delete(decide, arena_copy(decide->arena, row->key));

@@ -174,8 +174,6 @@ static enum pawl_error latest_put(struct decide *decide, const struct definition
         TRY(wf_limits_declare(decide, definition, latest));
     }
     struct bytes version = arena_copy(decide->arena, definition->version);
-    if (version.data == NULL)
-        return PAWL_E_NO_MEMORY;
     return changes_put(&decide->changes, TABLE_LATEST, key, version);
 }
 

@@ -159,8 +159,6 @@ static enum pawl_error unstarted_list(struct decide *decide, struct run *parent,
                                        .type = errand->type,
                                        .key = wf_text(decide, "%s/child/%s", run, child),
                                        .cause = LISTED_UNSTARTED};
-    if (entry.key.data == NULL)
-        return PAWL_E_NO_MEMORY;
 
     TRY(wf_unknown_add(decide, parent, &entry));
     return wf_unknowns_store(decide, parent);

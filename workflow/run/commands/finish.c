@@ -239,8 +239,6 @@ static enum pawl_error completion_keep(struct decide *decide, const struct run *
                                        struct bytes type)
 {
     uint8_t *room = arena_room(decide->arena, 9 + type.size);
-    if (room == NULL)
-        return PAWL_E_NO_MEMORY;
     struct bytes row = outcome_sum(decide, room);
     room[8] = finish_of(decide)->outcome;
     memcpy(room + 9, type.data, type.size);

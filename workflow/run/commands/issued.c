@@ -65,8 +65,6 @@ static enum pawl_error count_change(struct decide *decide, bool is_added)
     if (!is_added && count <= 1)
         return changes_delete(&decide->changes, TABLE_CREDENTIAL, key);
     uint8_t *row = arena_alloc(decide->arena, 8);
-    if (row == NULL)
-        return PAWL_E_NO_MEMORY;
     be64_put(row, is_added ? count + 1 : count - 1);
     return changes_put(&decide->changes, TABLE_CREDENTIAL, key, bytes_of(row, 8));
 }
@@ -114,8 +112,6 @@ static enum pawl_error scoped_keys_update(struct decide *decide, struct credenti
     const struct bytes old = primary->scoped_keys;
     uint8_t *keys = arena_room(decide->arena, old.size + KEY_BYTES);
     size_t size = 0;
-    if (keys == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t at = 0; at < old.size; at += KEY_BYTES) {
         memcpy(keys + size, old.data + at, KEY_BYTES);
         size += bytes_equal(bytes_of(keys + size, KEY_BYTES), key) ? 0 : KEY_BYTES;
@@ -500,8 +496,6 @@ static enum pawl_error generation_advance(struct decide *decide, struct bytes su
     TRY(unblock_count_get(decide, subject, &count));
 
     uint8_t *row = arena_alloc(decide->arena, 8);
-    if (row == NULL)
-        return PAWL_E_NO_MEMORY;
     be64_put(row, count + 1);
     return changes_put(&decide->changes, TABLE_CREDENTIAL,
                        issued_key(decide->arena, ISSUED_UNBLOCKS, subject), bytes_of(row, 8));

@@ -44,8 +44,6 @@ static enum pawl_error counter_add(struct decide *decide, const struct counter *
                                    uint64_t bytes)
 {
     uint8_t *row = arena_alloc(decide->arena, 16);
-    if (row == NULL)
-        return PAWL_E_NO_MEMORY;
     be64_put(row, today(decide));
     be64_put(row + 8, counter->bytes + bytes);
     return changes_put(&decide->changes, TABLE_META, counter->key, bytes_of(row, 16));
@@ -105,8 +103,6 @@ enum pawl_error wf_receipt(struct decide *decide)
         return PAWL_OK;
     }
     decide->decision->answer = arena_copy(decide->arena, receipt->answer);
-    if (decide->decision->answer.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(budget_charge(decide, 1u + is_alias_new));
     return wf_request_answer_keep(decide);
 }

@@ -82,8 +82,6 @@ static enum pawl_error rules_make(struct decide *decide, const struct list *befo
     const struct retention_rule *old = before->elements;
     struct retention_rule *rules = arena_array(decide->arena, before->count + 1, sizeof *rules);
     size_t count = 0;
-    if (rules == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < before->count; i++)
         if (!bytes_equal(old[i].definition, wanted->definition))
             rules[count++] = old[i];

@@ -195,8 +195,6 @@ static enum pawl_error served_add(struct decide *decide, struct plan *plan, uint
     const struct time_span *old = before.elements;
     struct time_span *spans = arena_array(decide->arena, before.count + 1, sizeof *spans);
     size_t from = 0, count = 0;
-    if (spans == NULL)
-        return PAWL_E_NO_MEMORY;
     while (from < before.count && old[from].last_us < at_us)
         spans[count++] = old[from++];
     if (count == 0 || next_us(plan, spans[count - 1].last_us) != at_us)
@@ -291,8 +289,6 @@ static enum pawl_error missed_count(struct decide *decide, struct plan *plan,
     if (plan->row.is_paused)
         return PAWL_OK;
     decide->decision->omission = ARENA_NEW(decide->arena, struct decision_omission);
-    if (decide->decision->omission == NULL)
-        return PAWL_E_NO_MEMORY;
     *decide->decision->omission = (struct decision_omission){
         plan->place.namespace_name, schedule_definition(&plan->place), count, is_overlap};
     return refusal == PAWL_E_QUOTA ? wf_quota_miss(decide, plan->place.namespace_name) : PAWL_OK;

@@ -108,7 +108,7 @@ static enum pawl_error claimant_key_find(struct decide *decide, struct act *act)
         return wf_credential_key_find(decide, act->viewer.name, &act->task.claimant_key);
 
     act->task.claimant_key = issued_key(decide->arena, ISSUED_BY_NAME, act->viewer.name);
-    return act->task.claimant_key.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 /* An empty name releases the task. */
@@ -130,8 +130,8 @@ static enum pawl_error claim_set(struct decide *decide, struct act *act, struct 
     act->task.claimant_key = bytes_of(NULL, 0);
     if (name.size > 0 && decide->context->level >= LEVEL_FULL_TASKS)
         TRY(claimant_key_find(decide, act));
-    step->human = codec_encode_in(decide->arena, &schema_human_task, &act->task);
-    return step->human.data != NULL ? wf_journal(decide, &act->run, &event) : PAWL_E_NO_MEMORY;
+    step->human = wf_encode(decide, &schema_human_task, &act->task);
+    return wf_journal(decide, &act->run, &event);
 }
 
 static enum pawl_error lapsed_claim_release(struct decide *decide, struct act *act)

@@ -53,8 +53,6 @@ static enum pawl_error key_pause(struct decide *decide, struct limit *limit, boo
     if (limit->key.size == 0 && (is_paused || limit->paused.count == 0))
         return diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
                          "the limits of this type have no key; nothing was changed");
-    if (left == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(limit_key_fit(named, decide->arena, &key));
     for (size_t i = 0; i < limit->paused.count; i++) /* earlier releases kept it as it was named */
         if (!bytes_equal(paused[i], key) && !bytes_equal(paused[i], named))

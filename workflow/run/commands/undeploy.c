@@ -59,8 +59,6 @@ static enum pawl_error keyed_use_find(struct decide *decide, struct bytes *use)
     const struct bytes end = key_end(decide->arena, begin);
     struct row first;
     size_t count;
-    if (begin.data == NULL || end.data == NULL)
-        return PAWL_E_NO_MEMORY;
 
     TRY(view->scan(view->self, TABLE_SCHEDULE, begin, end, 1, &first, &count));
     if (count > 0)
@@ -140,8 +138,7 @@ static enum pawl_error latest_replace(struct decide *decide, struct bytes *lates
         return changes_delete(&decide->changes, TABLE_LATEST, key);
     }
     *latest_out = arena_copy(decide->arena, target->successor);
-    return latest_out->data != NULL ? changes_put(&decide->changes, TABLE_LATEST, key, *latest_out)
-                                    : PAWL_E_NO_MEMORY;
+    return changes_put(&decide->changes, TABLE_LATEST, key, *latest_out);
 }
 
 static enum pawl_error latest_restore(struct decide *decide, struct bytes *latest_out)
@@ -154,8 +151,7 @@ static enum pawl_error latest_restore(struct decide *decide, struct bytes *lates
 
     TRY(release_replace(decide, *latest_out, target->version));
     *latest_out = arena_copy(decide->arena, target->version);
-    return latest_out->data != NULL ? changes_put(&decide->changes, TABLE_LATEST, key, *latest_out)
-                                    : PAWL_E_NO_MEMORY;
+    return changes_put(&decide->changes, TABLE_LATEST, key, *latest_out);
 }
 
 static enum pawl_error withdrawal_check(struct decide *decide)

@@ -22,8 +22,6 @@ enum pawl_error wf_operation_keep(struct decide *decide, const struct run *run,
     const size_t end = needed > code->committed.size ? needed : code->committed.size;
     const size_t dropped = end > WINDOW_BYTES ? end - WINDOW_BYTES : 0;
     uint8_t *bits = arena_room(decide->arena, end - dropped);
-    if (bits == NULL)
-        return PAWL_E_NO_MEMORY;
 
     for (size_t i = dropped; i < end; i++)
         bits[i - dropped] = i < code->committed.size ? code->committed.data[i] : 0;

@@ -23,7 +23,7 @@ enum pawl_error wf_unfinished_list(struct decide *decide, struct run *run, const
                                                                         : run->row.definition,
                                        .key = key_of(decide, run),
                                        .cause = LISTED_UNFINISHED};
-    return entry.key.data != NULL ? wf_unknown_add(decide, run, &entry) : PAWL_E_NO_MEMORY;
+    return wf_unknown_add(decide, run, &entry);
 }
 
 enum pawl_error wf_unfinished_forget(struct decide *decide, struct run *run)
@@ -32,8 +32,7 @@ enum pawl_error wf_unfinished_forget(struct decide *decide, struct run *run)
         return PAWL_OK;
 
     const struct bytes key = key_of(decide, run);
-    return key.data != NULL ? wf_unknown_change(decide, run, key, UNKNOWN_COMPLETED)
-                            : PAWL_E_NO_MEMORY;
+    return wf_unknown_change(decide, run, key, UNKNOWN_COMPLETED);
 }
 
 /* ---- the step that is dropped ---- */

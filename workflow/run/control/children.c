@@ -161,8 +161,6 @@ enum pawl_error wf_run_delete(struct decide *decide, struct run *run)
     if (!control_needs_descendants(&decide->command->control))
         return one_delete(decide, run->id, &run->row);
     struct descendants *found = ARENA_NEW(decide->arena, struct descendants);
-    if (found == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(scan_take(decide, run, found));
     TRY(one_delete(decide, run->id, &run->row));
     TRY(remaining_refresh(decide, found));

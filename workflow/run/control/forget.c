@@ -157,9 +157,7 @@ static enum pawl_error owed_work_report(struct decide *decide, struct id128 run,
         separator = ",";
     }
     decide->decision->owing_count++;
-    return record.reason.data != NULL
-               ? wf_audit_sparingly(decide, record, "further runs that owed work")
-               : PAWL_E_NO_MEMORY;
+    return wf_audit_sparingly(decide, record, "further runs that owed work");
 }
 
 /* A parent that can still continue lists the unknown outcomes of this run. This matters for

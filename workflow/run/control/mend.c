@@ -392,7 +392,7 @@ static enum pawl_error doubt_find(struct decide *decide, const struct run *run,
     *cause_out = wf_text(decide, "%016" PRIx64, incident_cause(run->row.definition, &incident));
     if (wanted.size == 0 || bytes_equal(wanted, *cause_out))
         *doubt_out = doubt_unpack(incident.doubt);
-    return cause_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 static enum pawl_error doubt_accept(struct decide *decide, struct run *run, struct token *token,

@@ -137,9 +137,8 @@ static enum pawl_error meet(struct migration *migration, enum obstacle obstacle,
     for (size_t i = 0; i < migration->met_count; i++)
         if (migration->met[i].obstacle == obstacle && migration->met[i].task == task)
             return PAWL_OK;
-    if (!ARENA_RESERVE(migration->decide->arena, &migration->met, &migration->met_capacity,
-                       migration->met_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(migration->decide->arena, &migration->met, &migration->met_capacity,
+                  migration->met_count + 1);
     migration->met[migration->met_count++] = (struct met){obstacle, task};
     return PAWL_OK;
 }
@@ -477,7 +476,7 @@ static enum pawl_error place_check(struct migration *migration, struct place *pl
     return migration->met_count == met_count ? place_order_check(migration, place) : PAWL_OK;
 }
 
-static enum pawl_error places_open(struct migration *migration)
+static void places_open(struct migration *migration)
 {
     struct run *run = migration->run;
     struct token_row *failed = run->failed.elements;
@@ -485,8 +484,6 @@ static enum pawl_error places_open(struct migration *migration)
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         count++;
     migration->places = arena_array(migration->decide->arena, count, sizeof *migration->places);
-    if (migration->places == NULL)
-        return PAWL_E_NO_MEMORY;
     struct place *place = migration->places;
     for (struct token *token = run->tokens; token != NULL; token = token->next)
         *place++ = (struct place){.token = token,
@@ -498,7 +495,6 @@ static enum pawl_error places_open(struct migration *migration)
                                   .frames = failed[i].frames.elements,
                                   .frame_count = (uint32_t)failed[i].frames.count};
     migration->place_count = count;
-    return PAWL_OK;
 }
 
 /* Until its round is undone, a "Send back" is an error that has the name of its correction. */
@@ -787,7 +783,7 @@ enum pawl_error wf_migration_needs(struct decide *decide, struct run *run,
         return PAWL_OK;
 
     TRY(wf_variables_plan(decide, run, migration.tasks.to, &migration.variables));
-    TRY(places_open(&migration));
+    places_open(&migration);
     for (size_t i = 0; i < migration.place_count; i++)
         TRY(place_check(&migration, &migration.places[i]));
 
@@ -827,7 +823,7 @@ enum pawl_error wf_migrate(struct decide *decide, struct run *run)
     if (!run->definition->reads_starter)
         TRY(wf_starter_require(decide, &run->row, migration.tasks.to));
     TRY(wf_variables_plan(decide, run, migration.tasks.to, &migration.variables));
-    TRY(places_open(&migration));
+    places_open(&migration);
     TRY(all_check(&migration));
     if (control->is_dry_run)
         TRY(mapping_pack(&migration));

@@ -58,8 +58,6 @@ static enum pawl_error run_quarantine(struct decide *decide, struct run *run, co
                                         "the run is quarantined because of a defect in pawl (%s); "
                                         "retry the run to lift the quarantine, or terminate it",
                                         cause);
-    if (detail.data == NULL)
-        return PAWL_E_NO_MEMORY;
     for (struct token *token = run->tokens; token != NULL; token = token->next)
         TRY(step_hold(decide, run, token));
     run->row.is_quarantined = true;

@@ -155,7 +155,7 @@ enum pawl_error wf_run_rename(struct decide *decide, struct run *run, struct byt
     id128_format(run->id, text);
     run->row.workflow_id = arena_copy(decide->arena, bytes_of(text, 36));
     run->row.is_unnamed = false;
-    return run->row.workflow_id.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 /* Nobody else has taken its workflow id since. */
@@ -260,8 +260,6 @@ enum pawl_error wf_run_recall(struct decide *decide, struct run *run, bool *is_r
     run->row.ended_us = 0;
     wf_value_retain(run, run->row.result);
     run->tokens = ARENA_NEW(decide->arena, struct token);
-    if (run->tokens == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(name_take(decide, run));
     TRY(wf_journal(decide, run, &event));
     TRY(wf_frame_push(decide, run, run->tokens, 0, run->row.input));

@@ -22,21 +22,17 @@
 /* ---- where the run is ---- */
 
 /* Of a run that is open its tokens; of one that has failed such as stand where it did. */
-static enum pawl_error tokens_find(struct decide *decide, const struct run *run,
-                                   struct token **first_out)
+static void tokens_find(struct decide *decide, const struct run *run, struct token **first_out)
 {
     const struct token_row *failed = run->failed.elements;
     *first_out = run->tokens;
     for (size_t i = run->failed.count; i-- > 0;) {
         struct token *token = ARENA_NEW(decide->arena, struct token);
-        if (token == NULL)
-            return PAWL_E_NO_MEMORY;
         *token = (struct token){.frames = failed[i].frames.elements,
                                 .frame_count = (uint32_t)failed[i].frames.count,
                                 .next = *first_out};
         *first_out = token;
     }
-    return PAWL_OK;
 }
 
 /* ---- what the task at hand works on ---- */
@@ -291,8 +287,7 @@ static enum pawl_error expecting_find(struct decide *decide, struct run *run,
         for (uint32_t i = 0; i < token->frame_count; i++) {
             if (token->frames[i].listening.size == 0)
                 continue;
-            if ((*last = ARENA_NEW(decide->arena, struct expecting)) == NULL)
-                return PAWL_E_NO_MEMORY;
+            *last = ARENA_NEW(decide->arena, struct expecting);
             **last = (struct expecting){.token = token, .depth = i};
             TRY(wf_listen_expected(decide, run, token, &token->frames[i], &(*last)->before));
             last = &(*last)->next;
@@ -507,7 +502,7 @@ enum pawl_error wf_set(struct decide *decide, struct run *run)
     if (control->variables.size == 0 && control->input.size == 0)
         return wf_reject(decide, PAWL_E_INVALID, REASON(NOTHING_TO_SET),
                          "nothing to set; specify variables or an input");
-    TRY(tokens_find(decide, run, &first));
+    tokens_find(decide, run, &first);
     TRY(expecting_find(decide, run, first, &expecting));
     if (control->variables.size > 0) {
         TRY(wf_variables_check(decide, run, first, control->variables));

@@ -80,8 +80,6 @@ static enum pawl_error selection_recall(struct decide *decide, const struct run 
         node_elements_of(value_map_part(run->reliving->event->value, BYTES_LITERAL("steps")));
     struct settlement *settlements =
         arena_array(decide->arena, steps.left + 1, sizeof *settlements);
-    if (settlements == NULL)
-        return PAWL_E_NO_MEMORY;
 
     *selected_out = (struct list){settlements, 0};
     for (struct bytes step; node_element_next(&steps, &step);)
@@ -447,12 +445,10 @@ static enum pawl_error steps_settle(struct decide *decide, struct run *run)
 }
 
 /* Lets the places of a failed run act as its tokens, until places_close. */
-static enum pawl_error places_open(struct decide *decide, struct run *run)
+static void places_open(struct decide *decide, struct run *run)
 {
     struct token_row *places = run->failed.elements;
     struct token *tokens = arena_array(decide->arena, run->failed.count, sizeof *tokens);
-    if (tokens == NULL)
-        return PAWL_E_NO_MEMORY;
     assert(run->tokens == NULL);
 
     for (size_t i = run->failed.count; i-- > 0;) {
@@ -462,7 +458,6 @@ static enum pawl_error places_open(struct decide *decide, struct run *run)
                                    .next = run->tokens};
         run->tokens = &tokens[i];
     }
-    return PAWL_OK;
 }
 
 static void places_close(struct run *run)
@@ -487,7 +482,7 @@ static enum pawl_error released_work_note(struct decide *decide, struct run *run
 static enum pawl_error failed_settle(struct decide *decide, struct run *run)
 {
     TRY(released_work_note(decide, run));
-    TRY(places_open(decide, run));
+    places_open(decide, run);
     TRY(steps_settle(decide, run));
     places_close(run);
     return PAWL_OK;
@@ -503,7 +498,7 @@ enum pawl_error wf_settle_reopens(struct decide *decide, struct run *run, bool *
         return PAWL_OK;
 
     struct list selected;
-    TRY(places_open(decide, run));
+    places_open(decide, run);
     TRY(wf_settle_select(decide, run, &selected));
 
     const struct settlement *settlements = selected.elements;

@@ -231,9 +231,7 @@ static enum pawl_error settlement_add(struct selection *selection, struct settle
         return wf_reject(decide, PAWL_E_CONFLICT, obstacle.reason,
                          "cannot settle the step, because %s", obstacle.text);
 
-    if (!ARENA_RESERVE(decide->arena, &selection->found, &selection->capacity,
-                       selection->count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(decide->arena, &selection->found, &selection->capacity, selection->count + 1);
     selection->found[selection->count++] = settlement;
     return PAWL_OK;
 }
@@ -440,8 +438,6 @@ static enum pawl_error notes_select(struct selection *selection, struct list *se
     const struct unknown_step *steps = selection->listed.elements;
     struct settlement *found =
         arena_array(selection->decide->arena, selection->listed.count + 1, sizeof *found);
-    if (found == NULL)
-        return PAWL_E_NO_MEMORY;
 
     *selected_out = (struct list){found, 0};
     if (run_status_is_open(selection->run->row.status))

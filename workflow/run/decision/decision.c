@@ -14,8 +14,6 @@ enum pawl_error wf_scratch_take(struct decide *decide, size_t begin, struct byte
     size_t size = decide->scratch->size - begin;
     struct bytes bytes = arena_copy(decide->arena, bytes_of(decide->scratch->data + begin, size));
     decide->scratch->size = begin;
-    if (bytes.data == NULL)
-        return PAWL_E_NO_MEMORY;
     *bytes_out = bytes;
     return PAWL_OK;
 }
@@ -26,6 +24,13 @@ struct bytes wf_encode(struct decide *decide, const struct schema *schema, const
     if (encoded.data == NULL)
         arena_try_abandon();
     return encoded;
+}
+
+enum pawl_error wf_decode(struct decide *decide, const struct schema *schema, struct bytes stored,
+                          void *message_out)
+{
+    const enum pawl_error error = codec_decode(schema, stored, decide->arena, message_out, NULL);
+    return error == PAWL_OK ? PAWL_OK : PAWL_E_CORRUPT;
 }
 
 uint64_t wf_random(struct decide *decide)
@@ -97,9 +102,8 @@ enum pawl_error wf_decision_release(struct decide *decide, struct id128 session,
                                     const struct msg_fence *fence)
 {
     struct decision *decision = decide->decision;
-    if (!ARENA_RESERVE(decide->arena, &decision->releases, &decide->release_capacity,
-                       decision->release_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(decide->arena, &decision->releases, &decide->release_capacity,
+                  decision->release_count + 1);
     const struct command *command = decide->command;
     /* An injected loss takes the place of a report, so the worker's slot is free too. After an
      * injected hand-over, the handler is still running. */
@@ -127,9 +131,8 @@ enum pawl_error wf_decision_readied(struct decide *decide, struct bytes type, ui
         return PAWL_OK;
     }
     struct bytes name = arena_copy(decide->arena, type);
-    if (name.data == NULL || !ARENA_RESERVE(decide->arena, &decision->readied,
-                                            &decide->readied_capacity, decision->readied_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(decide->arena, &decision->readied, &decide->readied_capacity,
+                  decision->readied_count + 1);
     decision->readied[decision->readied_count++] =
         (struct decision_readied){.type = name, .from_us = from_us};
     return PAWL_OK;
@@ -147,9 +150,8 @@ enum pawl_error wf_decision_ordered(struct decide *decide, struct bytes type)
 enum pawl_error wf_decision_closed(struct decide *decide, struct id128 run)
 {
     struct decision *decision = decide->decision;
-    if (!ARENA_RESERVE(decide->arena, &decision->closed, &decide->closed_capacity,
-                       decision->closed_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(decide->arena, &decision->closed, &decide->closed_capacity,
+                  decision->closed_count + 1);
     decision->closed[decision->closed_count++] = run;
     return PAWL_OK;
 }

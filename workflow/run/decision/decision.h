@@ -12,6 +12,9 @@ MUST_USE enum pawl_error wf_scratch_take(struct decide *decide, size_t begin,
                                          struct bytes *bytes_out);
 /* Encodes into the arena. A field past its maximum abandons the decision. */
 struct bytes wf_encode(struct decide *decide, const struct schema *schema, const void *message);
+/* Decodes what was stored, into the arena. Returns PAWL_OK or PAWL_E_CORRUPT. */
+MUST_USE enum pawl_error wf_decode(struct decide *decide, const struct schema *schema,
+                                   struct bytes stored, void *message_out);
 uint64_t wf_random(struct decide *decide);
 /* A fresh id: the command's time, and random bits behind it. */
 struct id128 wf_id_make(struct decide *decide);

@@ -66,8 +66,6 @@ static enum pawl_error record_announce(struct decide *decide, const struct run *
                                        struct list events)
 {
     struct decision_record *record = arena_room(decide->arena, sizeof *record);
-    if (record == NULL)
-        return PAWL_E_NO_MEMORY;
     *record = (struct decision_record){.next = decide->decision->records,
                                        .namespace_name = run->row.namespace_name,
                                        .definition = run->row.definition,
@@ -137,8 +135,7 @@ enum pawl_error wf_journal(struct decide *decide, struct run *run,
     if (event->value.size >= HANDLE_BYTES &&
         !(WF_MUTANT(CHILD_UNHELD) && run->row.parent.depth > 0))
         TRY(wf_members_hold(decide, run, event->value));
-    if (!ARENA_RESERVE(decide->arena, &run->events, &run->event_capacity, run->event_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(decide->arena, &run->events, &run->event_capacity, run->event_count + 1);
     struct journal_event *added = &run->events[run->event_count++];
     *added = *event;
     if (added->original_task.size > 0 && bytes_equal(added->original_task, added->task))

@@ -150,7 +150,7 @@ static enum pawl_error alias_get(struct decide *decide, struct request_row *row_
         return PAWL_OK;
     id128_format(decide->command->alias, alias);
     row_out->workflow_id = arena_copy(decide->arena, bytes_string(alias));
-    return row_out->workflow_id.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 /* Request IDs are shared by all namespaces. Only a stored run shows which one a result is from, so
@@ -321,7 +321,7 @@ enum pawl_error wf_request_answered(struct decide *decide, bool *is_answered_out
     if (!*is_answered_out)
         return PAWL_OK;
     decide->decision->answer = arena_copy(decide->arena, request.answer);
-    return decide->decision->answer.data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+    return PAWL_OK;
 }
 
 enum pawl_error wf_request_answer_keep_for(struct decide *decide, uint64_t keep_us)
@@ -348,8 +348,6 @@ static enum pawl_error request_forget(struct decide *decide, const struct row *t
     uint32_t number;
     enum pawl_error error =
         codec_decode(&schema_timer_row, timer->value, decide->arena, &row, NULL);
-    if (error == PAWL_E_NO_MEMORY)
-        return error;
     if (error != PAWL_OK || !key_timer_parse(timer->key, &due_us, &request, &number))
         return PAWL_E_CORRUPT;
     *is_expiry_out = row.kind == TIMER_REQUEST_EXPIRY;
@@ -370,8 +368,6 @@ enum pawl_error wf_requests_forget(struct decide *decide, struct bytes first, ui
     struct row *rows = arena_array(decide->arena, EXPIRIES_MAX, sizeof *rows);
     size_t count;
     bool is_expiry = true;
-    if (rows == NULL || end.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_TIMER, first, end, EXPIRIES_MAX, rows, &count));
     for (size_t i = 0; i < count && is_expiry; i++)
         TRY(request_forget(decide, &rows[i], &is_expiry));

@@ -257,8 +257,7 @@ static enum pawl_error search_begin(struct decide *decide, uint64_t first_us)
         since.indexed_from = run_id_bound(from_us, 0);
     since.has_run_index |= starts_runs;
     row = search_since_pack(decide->arena, since);
-    return row.data != NULL ? changes_put(&decide->changes, TABLE_META, META_SEARCH_SINCE, row)
-                            : PAWL_E_NO_MEMORY;
+    return changes_put(&decide->changes, TABLE_META, META_SEARCH_SINCE, row);
 }
 
 enum pawl_error wf_search_begin(struct decide *decide)
@@ -410,6 +409,5 @@ enum pawl_error wf_index(struct decide *decide)
     TRY(old_runs_add(decide, piece->runs));
     since.indexed_from = piece->to;
     row = search_since_pack(decide->arena, since);
-    return row.data != NULL ? changes_put(&decide->changes, TABLE_META, META_SEARCH_SINCE, row)
-                            : PAWL_E_NO_MEMORY;
+    return changes_put(&decide->changes, TABLE_META, META_SEARCH_SINCE, row);
 }

@@ -145,8 +145,6 @@ static enum pawl_error append(struct decide *decide, struct run *run, const stru
     TRY(room_make(decide, run));
     const size_t count = run->row.checkpoints.count;
     struct checkpoint *all = arena_array(decide->arena, count + 1, sizeof *all);
-    if (all == NULL)
-        return PAWL_E_NO_MEMORY;
     if (count > 0)
         memcpy(all, run->row.checkpoints.elements, count * sizeof *all);
     all[count] = (struct checkpoint){.number = NUMBER_MARK | token->row.step,
@@ -163,8 +161,6 @@ enum pawl_error wf_checkpoint_put(struct decide *decide, struct run *run, const 
         TRY(append(decide, run, token));
     struct checkpoint *checkpoint = wf_checkpoint_of(&run->row, save->step);
     const struct bytes copy = arena_copy(decide->arena, save->value);
-    if (copy.data == NULL)
-        return PAWL_E_NO_MEMORY;
     checkpoint->sequence = save->sequence;
     size_set(run, checkpoint, (uint32_t)copy.size);
     return changes_put(&decide->changes, TABLE_VALUE, row_key(decide, run, checkpoint), copy);
@@ -187,8 +183,6 @@ enum pawl_error wf_checkpoint_assign(struct decide *decide, struct run *run,
         all[i].sequence = 0;
         TRY(changes_get(&decide->changes, TABLE_VALUE, row_key(decide, run, &all[i]), &value));
         handout->checkpoint = arena_copy(decide->arena, value);
-        if (handout->checkpoint.data == NULL)
-            return PAWL_E_NO_MEMORY;
     }
     return PAWL_OK;
 }

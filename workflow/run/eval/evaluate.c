@@ -108,8 +108,6 @@ static enum pawl_error task_variable(struct decide *decide, struct run *run,
     TRY(wf_value_get(decide, run, frame->raw_input, &wanted.input));
     if (run->task_variable == NULL || !is_made_alike(run->task_variable, &wanted)) {
         struct task_variable *kept = ARENA_NEW(decide->arena, struct task_variable);
-        if (kept == NULL)
-            return PAWL_E_NO_MEMORY;
         TRY(task_variable_make(decide, &wanted));
         *kept = wanted;
         run->task_variable = kept;
@@ -151,7 +149,7 @@ static enum pawl_error workflow_variable(struct decide *decide, struct run *run,
     const struct bytes head = bytes_of(buffer->data + begin, input_at - begin);
     const struct bytes tail = bytes_of(buffer->data + input_at, buffer->size - input_at);
     buffer->size = begin;
-    TRY(value_cache_workflow(decide, head, input, tail, &run->workflow_variable));
+    value_cache_workflow(decide, head, input, tail, &run->workflow_variable);
     *out = run->workflow_variable;
     return PAWL_OK;
 }
@@ -306,17 +304,14 @@ static bool has_large_dot(const struct place *place)
     return place->dot.size >= SERIES_BYTES_MIN || place->dot.data == NULL;
 }
 
-static enum pawl_error series_open(struct decide *decide, struct run *run)
+static void series_open(struct decide *decide, struct run *run)
 {
     if (run->series != NULL)
-        return PAWL_OK;
+        return;
 
     run->series = expression_series_new(decide->arena);
-    if (run->series == NULL)
-        return PAWL_E_NO_MEMORY;
     if (decide->values != NULL)
         expression_series_use_memos(run->series, &decide->values->memos);
-    return PAWL_OK;
 }
 
 static enum pawl_error series_input_get(struct decide *decide, struct run *run,
@@ -340,7 +335,7 @@ static enum pawl_error series_get(struct decide *decide, struct run *run, const 
                                   struct pawl_diag *diag)
 {
     struct series_value input;
-    TRY(series_open(decide, run));
+    series_open(decide, run);
     TRY(series_input_get(decide, run, place, asked->expression, &input));
     const uint64_t given = fuel_left(decide);
     uint64_t fuel = given;
@@ -702,8 +697,6 @@ enum pawl_error wf_arguments_render(struct decide *decide, struct run *run,
 
     struct place observed = *place;
     observed.joins = flaw_search_new(decide->arena, type, &flaws_out->list);
-    if (observed.joins == NULL)
-        return PAWL_E_NO_MEMORY;
 
     TRY(wf_render_data(decide, run, &observed, with, arguments_out));
     return flaw_search_error(observed.joins);
@@ -717,8 +710,6 @@ static enum pawl_error map_render(struct decide *decide, struct run *run, const 
     struct template *parts = arena_array(decide->arena, template->count, sizeof *parts);
     struct template rendered = *template;
     size_t size = 0;
-    if (values == NULL || parts == NULL)
-        return PAWL_E_NO_MEMORY;
     for (rendered.count = 0; rendered.count < template->count && size <= VALUE_BYTES_MAX;
          rendered.count++) {
         const size_t i = rendered.count;
@@ -726,7 +717,7 @@ static enum pawl_error map_render(struct decide *decide, struct run *run, const 
         parts[i] = (struct template){.kind = TEMPLATE_VALUE, .value = values[i]};
         size += values[i].size;
     }
-    TRY(series_open(decide, run));
+    series_open(decide, run);
     uint64_t fuel = EXPRESSION_FUEL;
     const enum pawl_error error = expression_series_object(
         run->series, rendered.count, template->keys, values, &fuel, value_out);

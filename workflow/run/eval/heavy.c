@@ -34,8 +34,6 @@ static struct computation *computation_of(struct decide *decide,
     struct bytes *operands =
         arena_array(decide->arena, OPERAND_VARIABLES + 2 * EXPRESSION_SLOTS_MAX, sizeof *operands);
     size_t count = OPERAND_VARIABLES;
-    if (wanted == NULL || operands == NULL)
-        return NULL;
     operands[OPERAND_PROGRAM] =
         expression != NULL ? expression_text(expression) : evaluation->schema;
     operands[OPERAND_INPUT] = evaluation->input;
@@ -84,7 +82,7 @@ static size_t operands_share(const struct heavy *heavy, struct computation *want
 }
 
 /* Of the computation at hand, which is the wanted one. */
-static enum pawl_error operands_note(struct decide *decide, const struct computation *wanted)
+static void operands_note(struct decide *decide, const struct computation *wanted)
 {
     struct heavy *heavy = &decide->heavy;
     for (size_t i = 0; i < wanted->operand_count; i++) {
@@ -92,12 +90,9 @@ static enum pawl_error operands_note(struct decide *decide, const struct computa
         if (seen.size < HEAVY_SHARED_BYTES || operand_is_shared(seen, kept))
             continue;
         struct shared_operand *shared = ARENA_NEW(decide->arena, struct shared_operand);
-        if (shared == NULL)
-            return PAWL_E_NO_MEMORY;
         *shared = (struct shared_operand){heavy->shared, seen, kept};
         heavy->shared = shared;
     }
-    return PAWL_OK;
 }
 
 static bool is_same(const struct computation *a, const struct computation *b)
@@ -149,7 +144,7 @@ static enum pawl_error result_take(struct decide *decide, const struct evaluatio
     if (computed->error != PAWL_OK)
         return diag_fail(diag, PAWL_E_EXPRESSION, "%s", computed->diag.text);
     *value_out = arena_copy(decide->arena, computed->result);
-    return value_out->size == computed->result.size ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 enum pawl_error wf_heavy_get(struct decide *decide, const struct evaluation *evaluation,
@@ -157,8 +152,6 @@ enum pawl_error wf_heavy_get(struct decide *decide, const struct evaluation *eva
 {
     struct heavy *heavy = &decide->heavy;
     struct computation *wanted = computation_of(decide, evaluation);
-    if (wanted == NULL)
-        return PAWL_E_NO_MEMORY;
     const size_t bytes = heavy->bytes + operands_share(heavy, wanted);
     if (heavy->count >= HEAVIES_MAX || bytes > HEAVIES_BYTES_MAX ||
         heavy->fuel_spent >= HEAVIES_FUEL)
@@ -168,12 +161,11 @@ enum pawl_error wf_heavy_get(struct decide *decide, const struct evaluation *eva
         return PAWL_E_NOT_LOADED;
     }
     heavy->bytes = (uint32_t)bytes;
-    TRY(operands_note(decide, wanted));
+    operands_note(decide, wanted);
     if (heavy->next->error == PAWL_E_NO_MEMORY)
         arena_try_abandon();
     if (evaluation->doubts != NULL) {
         struct bytes doubts = arena_copy(decide->arena, heavy->next->doubts);
-        TRY(doubts.size == heavy->next->doubts.size ? PAWL_OK : PAWL_E_NO_MEMORY);
         TRY(doubts_unpack(doubts, decide->arena, evaluation->doubts));
     }
     return result_take(decide, evaluation, value_out, diag);
@@ -194,8 +186,6 @@ enum pawl_error wf_heavy_compiled(struct decide *decide, enum computation_kind k
         }
     struct computation *wanted = ARENA_NEW(decide->arena, struct computation);
     struct bytes *operand = ARENA_NEW(decide->arena, struct bytes);
-    if (wanted == NULL || operand == NULL)
-        return PAWL_E_NO_MEMORY;
     *operand = program;
     *wanted = (struct computation){.namespace_name = namespace_name,
                                    .kind = kind,

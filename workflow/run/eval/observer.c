@@ -42,18 +42,14 @@ static struct observed_input *input_find(const struct observer *observer, uint64
     return input;
 }
 
-static enum pawl_error input_add(struct decide *decide, struct observer *observer,
-                                 uint64_t position)
+static void input_add(struct decide *decide, struct observer *observer, uint64_t position)
 {
     struct observed_input *added = ARENA_NEW(decide->arena, struct observed_input);
-    if (added == NULL)
-        return PAWL_E_NO_MEMORY;
 
     struct observed_input **bucket = &observer->input_buckets[position % OBSERVER_BUCKETS];
     *added = (struct observed_input){
         .next = observer->inputs, .next_in_bucket = *bucket, .position = position};
     observer->inputs = *bucket = added;
-    return PAWL_OK;
 }
 
 enum pawl_error wf_observer_want_input(struct decide *decide, struct run *run,
@@ -67,7 +63,7 @@ enum pawl_error wf_observer_want_input(struct decide *decide, struct run *run,
         return PAWL_OK;
     }
 
-    TRY(input_add(decide, observer, position));
+    input_add(decide, observer, position);
     observer->inputs->is_wanted = true;
     if (step_state_of(step) == STEP_NONE || step->is_undo)
         return PAWL_OK;
@@ -84,7 +80,7 @@ enum pawl_error wf_observe_step(struct decide *decide, struct run *run, const st
     const bool is_for_renewal =
         observer->compensations != NULL && task->compensation != NULL && !task->keeps_input;
     if (is_for_renewal && input_find(observer, position) == NULL)
-        TRY(input_add(decide, observer, position));
+        input_add(decide, observer, position);
     struct observed_input *found = input_find(observer, position);
     if (found == NULL)
         return PAWL_OK;
@@ -224,8 +220,6 @@ enum pawl_error wf_observer_want_compensation(struct decide *decide, const struc
                                               const struct task *target)
 {
     struct observed_compensation *added = ARENA_NEW(decide->arena, struct observed_compensation);
-    if (added == NULL)
-        return PAWL_E_NO_MEMORY;
 
     struct observed_compensation **bucket =
         &observer->compensation_buckets[number % OBSERVER_BUCKETS];

@@ -62,8 +62,6 @@ static enum pawl_error front_scan(struct decide *decide, struct bytes queue, siz
     struct bytes begin = queue;
     for (int scans = 0; scans < PRIORITY_LAST; scans++) {
         size_t count;
-        if (begin.data == NULL || end.data == NULL)
-            return PAWL_E_NO_MEMORY;
         TRY(view->scan(view->self, TABLE_READY, begin, end, max, front->steps + front->count,
                        &count));
         for (size_t i = 0; i < count; i++) {
@@ -102,8 +100,6 @@ enum pawl_error wf_front_find(struct decide *decide, struct bytes queue, size_t 
     struct front front = {.steps =
                               arena_room(decide->arena, PRIORITY_LAST * max * sizeof *front.steps),
                           .is_usual = true};
-    if (front.steps == NULL || queue.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(front_scan(decide, queue, max, &front));
     const size_t found = front.count;
     front.count = found < max ? found : max;

@@ -31,8 +31,6 @@ enum pawl_error wf_tokens_open(struct decide *decide, struct run *run)
     struct token *tokens = arena_room(decide->arena, count * sizeof *tokens);
     if (count == 0)
         return PAWL_E_CORRUPT;
-    if (tokens == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < count; i++) {
         TRY(wf_token_open(&rows[i], &tokens[i]));
         tokens[i].next = i + 1 < count ? &tokens[i + 1] : NULL;
@@ -48,7 +46,7 @@ enum pawl_error wf_run_load_header(struct decide *decide, struct id128 id, struc
     if (run_status_is_open(run.row.status))
         wf_blame(decide, id);
     run.status_before = run.row.status;
-    TRY(wf_values_open(decide, &run));
+    wf_values_open(decide, &run);
     run.undos = run.row.undos.elements;
     run.undo_count = run.undo_capacity = run.row.undos.count;
     if (run_status_is_open(run.row.status))
@@ -72,7 +70,7 @@ enum pawl_error wf_run_load_pages(struct decide *decide, struct run *run)
         return PAWL_OK;
 
     TRY(pages_merge_all(&decide->changes, run->id, &run->row));
-    TRY(wf_values_open(decide, run));
+    wf_values_open(decide, run);
     return wf_tokens_open(decide, run);
 }
 
@@ -183,7 +181,7 @@ enum pawl_error wf_code_begin(struct decide *decide, struct run *run)
 {
     if (run->row.code.count == 0)
         run->row.code = (struct list){ARENA_NEW(decide->arena, struct code_row), 1};
-    return run->row.code.elements != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 enum pawl_error wf_run_define(struct decide *decide, struct run *run)
@@ -214,21 +212,19 @@ enum pawl_error wf_run_begin(struct decide *decide, struct run *run)
 {
     run->is_new = true;
     run->tokens = ARENA_NEW(decide->arena, struct token);
-    return run->tokens == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+    return PAWL_OK;
 }
 
 /* Where the run is goes into its header. */
-static enum pawl_error tokens_finish(struct decide *decide, struct run *run)
+static void tokens_finish(struct decide *decide, struct run *run)
 {
     size_t count = 0;
     run->row.tokens = run->failed;
     if (!run_status_is_open(run->row.status))
-        return PAWL_OK;
+        return;
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         count++;
     struct token_row *rows = arena_room(decide->arena, count * sizeof *rows);
-    if (rows == NULL)
-        return PAWL_E_NO_MEMORY;
     run->row.tokens = (struct list){rows, count};
     for (const struct token *token = run->tokens; token != NULL; token = token->next) {
         *rows = token->row;
@@ -236,7 +232,6 @@ static enum pawl_error tokens_finish(struct decide *decide, struct run *run)
             rows->is_postponed = branch_awaits_retry(rows);
         rows++->frames = (struct list){token->frames, token->frame_count};
     }
-    return PAWL_OK;
 }
 
 /* An open run is paused as long as a person has it so, or an incident stops one of its tokens. */
@@ -273,9 +268,7 @@ enum pawl_error wf_header_put(struct decide *decide, struct id128 id, struct run
         TRY(wf_scratch_take(decide, begin, &stored.lanes));
         stored.tokens = (struct list){NULL, 0};
     }
-    const struct bytes header = codec_encode_in(decide->arena, &schema_run_row, &stored);
-    if (header.data == NULL)
-        return PAWL_E_NO_MEMORY;
+    const struct bytes header = wf_encode(decide, &schema_run_row, &stored);
     TRY(wf_quota_count(decide, id, row, header.size, is_new));
     return (is_new ? changes_put_new : changes_put)(&decide->changes, TABLE_INSTANCE,
                                                     key_run(decide->arena, id), header);
@@ -363,7 +356,7 @@ enum pawl_error wf_run_finish(struct decide *decide, struct run *run)
     TRY(status_settle(decide, run));
     TRY(wf_index_move(decide, run->id, &run->row, run->status_before, run->row.status));
     TRY(history_write(decide, run));
-    TRY(tokens_finish(decide, run));
+    tokens_finish(decide, run);
     if (run->row.checkpoints.count > 0)
         TRY(wf_checkpoints_sweep(decide, run));
     run->row.undos = (struct list){run->undos, run->undo_count};

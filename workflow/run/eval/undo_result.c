@@ -42,8 +42,6 @@ enum pawl_error wf_undo_variables_keep(struct decide *decide, struct run *run,
     const uint64_t inherited = run->reliving != NULL ? SLOT(SLOT_WORKFLOW) : 0;
     uint64_t slots = slots_of(wf_run_task(run, place.frame)) & (~LASTING_SLOTS | inherited);
     struct bytes *values = arena_array(decide->arena, EXPRESSION_SLOTS_MAX, sizeof *values);
-    if (values == NULL)
-        return PAWL_E_NO_MEMORY;
 
     size_t bytes = decide->changes.bytes;
     uint32_t count = 0;

@@ -29,9 +29,8 @@ enum pawl_error wf_listeners_find(struct decide *decide, const struct run *run,
             struct task_frame *frame = &token->frames[i];
             if (frame->listening.size == 0 || wf_frame_shared(run, token, i) != NULL)
                 continue;
-            if (!ARENA_RESERVE(decide->arena, &listeners->all, &listeners->capacity,
-                               listeners->count + 1))
-                return PAWL_E_NO_MEMORY;
+            ARENA_RESERVE(decide->arena, &listeners->all, &listeners->capacity,
+                          listeners->count + 1);
             struct listener *listener = &listeners->all[listeners->count++];
             *listener = (struct listener){
                 .token = token, .frame = frame, .is_waiting = is_waiting(token, i)};

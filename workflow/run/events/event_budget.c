@@ -31,7 +31,7 @@ static enum pawl_error holder_describe(struct decide *decide, const struct event
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
     *text_out = wf_text(decide, "; expired events are kept for workflow '%.*s'",
                         (int)run.workflow_id.size, (const char *)run.workflow_id.data);
-    return text_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 /* An event that is larger than the whole budget is accepted alone, so that a retry can succeed. */

@@ -71,8 +71,6 @@ static enum pawl_error topic_ask(struct decide *decide, struct expiry *expiry, s
     struct row rows[ASKED_MAX];
     size_t count;
     bool is_owed = false;
-    if (begin.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_TOPIC, begin, key_end(decide->arena, prefix),
                    ASKED_MAX - expiry->asked_count, rows, &count));
     TRY(runs_touch(decide, rows, count));

@@ -17,8 +17,6 @@ static struct bytes range_key(struct decide *decide, const struct events_row *ke
 static enum pawl_error range_put(struct decide *decide, const struct events_row *kept,
                                  const struct timer_row *row)
 {
-    if (row->row.data == NULL || row->end.data == NULL)
-        return PAWL_E_NO_MEMORY;
     return changes_put_row(&decide->changes, TABLE_TIMER, range_key(decide, kept),
                            &schema_timer_row, row, false);
 }

@@ -37,8 +37,6 @@ static enum pawl_error link_add(struct decide *decide, struct listening *listeni
 {
     const size_t count = listening->links.count;
     struct event_link *links = arena_room(decide->arena, (count + 1) * sizeof *links);
-    if (links == NULL)
-        return PAWL_E_NO_MEMORY;
     if (count > 0)
         memcpy(links, listening->links.elements, count * sizeof *links);
     links[count] = (struct event_link){name, value};
@@ -83,8 +81,6 @@ static enum pawl_error wanted_find(struct decide *decide, const struct event_fil
     struct bytes *wanted = arena_array(decide->arena, filter->key_count + 1, sizeof *wanted);
     struct value_cursor cursor = value_cursor_of(expected);
     struct value_head head;
-    if (wanted == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(value_next(&cursor, &head));
     for (size_t i = 0; i < filter->key_count; i++) {
         const struct event_key *key = &filter->keys[i];
@@ -321,8 +317,6 @@ enum pawl_error wf_listen_begin(struct decide *decide, struct run *run, struct t
         .kind = EV_LISTEN_STARTED, .task = task->pointer, .type = type_of(task)};
     struct place place;
     size_t count = 0;
-    if (filters == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(wf_place_of_input(decide, run, token, frame, &place));
     for (uint32_t i = 0; i < task->filter_count; i++)
         TRY(expected_make(decide, run, &place, &task->filters[i], &filters[i].expected));
@@ -352,8 +346,6 @@ enum pawl_error wf_listen_expected(struct decide *decide, struct run *run,
     const struct task *task = wf_run_task(run, frame);
     struct bytes *expected = arena_array(decide->arena, task->filter_count, sizeof *expected);
     struct place place;
-    if (expected == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(wf_place_of_input(decide, run, token, frame, &place));
     decide->fuel_end = decide->fuel_spent + MOVE_FUEL;
     for (uint32_t i = 0; i < task->filter_count; i++) {

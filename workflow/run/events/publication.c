@@ -22,8 +22,6 @@ static enum pawl_error event_store(struct decide *decide, const struct publicati
                                   now_us + (publication->ttl_us > 0 ? publication->ttl_us : 1)};
     struct event_number waiting = {0, 0};
     struct events_row kept;
-    if (id_key.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(find_kept_events(&decide->changes, namespace_name, &kept));
     TRY(wf_event_budget_charge(decide, namespace_name, publication->publisher, row.event.size,
                                &kept, diag));

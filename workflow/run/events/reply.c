@@ -12,8 +12,6 @@ static enum pawl_error state_put(struct decide *decide, struct bytes key, enum r
                                  struct bytes rest)
 {
     uint8_t *row = arena_room(decide->arena, 1 + rest.size);
-    if (row == NULL)
-        return PAWL_E_NO_MEMORY;
     row[0] = (uint8_t)state;
     if (rest.size > 0)
         memcpy(row + 1, rest.data, rest.size);
@@ -39,8 +37,6 @@ enum pawl_error wf_reply_owe(struct decide *decide, struct token *token, struct 
 {
     uint8_t *request = arena_room(decide->arena, REQUEST_BYTES);
     uint64_t sum[2];
-    if (request == NULL)
-        return PAWL_E_NO_MEMORY;
     wf_event_sum(event, sum);
     be64_put(request, decide->context->index);
     be64_put(request + 8, sum[0]);

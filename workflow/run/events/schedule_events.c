@@ -36,15 +36,13 @@ static bool has_topic(struct bytes topics, const uint8_t topic[TOPIC_BYTES])
 }
 
 /* As the schedule's row has them. */
-static enum pawl_error topics_find(struct decide *decide, const struct schedule *schedule,
-                                   struct bytes *topics_out)
+static void topics_find(struct decide *decide, const struct schedule *schedule,
+                        struct bytes *topics_out)
 {
     const uint32_t count =
         schedule != NULL && schedule->kind == SCHEDULE_ON ? schedule->filter_count : 0;
     uint8_t *topics = arena_room(decide->arena, (count + 1) * TOPIC_BYTES);
     bool is_any = false;
-    if (topics == NULL)
-        return PAWL_E_NO_MEMORY;
     for (uint32_t i = 0; i < count; i++)
         is_any |= schedule->filters[i].type.size == 0;
     *topics_out = bytes_of(topics, 0);
@@ -56,7 +54,6 @@ static enum pawl_error topics_find(struct decide *decide, const struct schedule 
         be64_put(end + 8, topic.answer);
         topics_out->size += has_topic(*topics_out, end) ? 0 : TOPIC_BYTES;
     }
-    return PAWL_OK;
 }
 
 static enum pawl_error listen_at(struct decide *decide, const struct schedule_place *place,
@@ -77,8 +74,6 @@ static enum pawl_error listen_at(struct decide *decide, const struct schedule_pl
                          QUESTIONS_MAX);
     TRY(error);
     const struct bytes name = arena_copy(decide->arena, place->name); /* a definition's own */
-    if (name.data == NULL)
-        return PAWL_E_NO_MEMORY;
     return changes_put(&decide->changes, TABLE_TOPIC, key, name);
 }
 
@@ -86,7 +81,7 @@ enum pawl_error wf_schedule_listen(struct decide *decide, const struct schedule_
                                    struct schedule_row *row, const struct schedule *schedule)
 {
     const struct bytes before = row->topics;
-    TRY(topics_find(decide, schedule, &row->topics));
+    topics_find(decide, schedule, &row->topics);
     for (size_t at = 0; at < before.size; at += TOPIC_BYTES)
         if (!has_topic(row->topics, before.data + at))
             TRY(listen_at(decide, place, row->id, before.data + at, false));

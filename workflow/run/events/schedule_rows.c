@@ -102,8 +102,6 @@ static enum pawl_error open_runs_find(struct decide *decide, const struct schedu
 {
     const struct id128 *overlapped = row->overlapped.elements;
     struct id128 *runs = arena_array(decide->arena, row->overlapped.count + 1, sizeof *runs);
-    if (runs == NULL)
-        return PAWL_E_NO_MEMORY;
     *runs_out = (struct list){runs, 0};
     for (size_t i = 0; i <= row->overlapped.count && !id128_is_none(row->last_run); i++) {
         const struct id128 run = i < row->overlapped.count ? overlapped[i] : row->last_run;
@@ -142,8 +140,6 @@ static enum pawl_error continuation_follow(struct decide *decide,
 {
     const struct id128 next = run_code(&run->row)->next, *before = row->overlapped.elements;
     struct id128 *runs = arena_array(decide->arena, row->overlapped.count + 1, sizeof *runs);
-    if (runs == NULL)
-        return PAWL_E_NO_MEMORY;
 
     for (size_t i = 0; i < row->overlapped.count; i++)
         runs[i] = id128_equal(before[i], run->id) ? next : before[i];

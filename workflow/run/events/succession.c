@@ -26,8 +26,6 @@ static enum pawl_error signals_forward(struct decide *decide, struct run *run,
     size_t kept = 0;
     succession->signals = arena_array(decide->arena, count + 1, sizeof *succession->signals);
     succession->arrivals = arena_array(decide->arena, count + 1, sizeof *arrivals);
-    if (succession->signals == NULL || succession->arrivals == NULL)
-        return PAWL_E_NO_MEMORY;
 
     for (size_t i = 0; i < count; i++) {
         if (arrivals[i].mode < mode_min) {
@@ -57,8 +55,6 @@ static enum pawl_error succession_add(struct decide *decide, struct run *run,
                                       enum signal_mode mode_min, uint32_t input)
 {
     struct succession *succession = ARENA_NEW(decide->arena, struct succession);
-    if (succession == NULL)
-        return PAWL_E_NO_MEMORY;
     *succession = (struct succession){.next = decide->successions,
                                       .start = {.namespace_name = run->row.namespace_name,
                                                 .workflow_id = run->row.workflow_id,
@@ -124,8 +120,6 @@ enum pawl_error wf_continuation_plan(struct decide *decide, struct run *run)
 {
     const struct code_row *code = run_code(&run->row);
     struct run_row *continued = ARENA_NEW(decide->arena, struct run_row);
-    if (continued == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(succession_add(decide, run, SIGNAL_PLAIN, code->ending_value));
 
     struct succession *succession = decide->successions;

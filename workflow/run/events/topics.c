@@ -40,8 +40,6 @@ enum pawl_error wf_first_row(struct decide *decide, enum row_table table, struct
 {
     const struct view *view = decide->changes.view;
     size_t count;
-    if (begin.data == NULL || prefix.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, table, begin, key_end(decide->arena, prefix), 1, row_out, &count));
     if (count == 0 || !bytes_have_prefix(row_out->key, prefix))
         *row_out = (struct row){.key = {NULL, 0}};
@@ -138,9 +136,7 @@ static enum pawl_error questions_scan(struct decide *decide, struct bytes namesp
 static enum pawl_error question_read(struct decide *decide, const struct row *row,
                                      struct question_row *question_out)
 {
-    const enum pawl_error error =
-        codec_decode(&schema_question_row, row->value, decide->arena, question_out, NULL);
-    return error == PAWL_OK || error == PAWL_E_NO_MEMORY ? error : PAWL_E_CORRUPT;
+    return wf_decode(decide, &schema_question_row, row->value, question_out);
 }
 
 static enum pawl_error question_count(struct decide *decide, struct bytes namespace_name,
@@ -239,8 +235,6 @@ static enum pawl_error topic_add(struct decide *decide, struct arrival_at *arriv
 {
     const struct bytes before = arrival->id.topics;
     uint8_t *topics = arena_room(decide->arena, before.size + TOPIC_BYTES);
-    if (topics == NULL)
-        return PAWL_E_NO_MEMORY;
     if (before.size > 0)
         memcpy(topics, before.data, before.size);
     be64_put(topics + before.size, topic.question);
@@ -281,8 +275,6 @@ static enum pawl_error listeners_tell(struct decide *decide, struct arrival_at *
     const struct bytes begin = after.size > 0 ? arena_next(decide->arena, after) : prefix;
     struct row *rows = arena_array(decide->arena, told_max, sizeof *rows);
     size_t count;
-    if (rows == NULL || begin.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_TOPIC, begin, key_end(decide->arena, prefix), told_max, rows,
                    &count));
     for (size_t i = 0; i < count; i++)

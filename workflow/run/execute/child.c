@@ -127,8 +127,6 @@ static enum pawl_error refuse(struct decide *decide, struct bytes asker, struct 
 {
     const bool is_own = bytes_equal(child.namespace_name, asker);
     const struct bytes name = name_for(decide, asker, child);
-    if (name.data == NULL)
-        return PAWL_E_NO_MEMORY;
     return wf_fault(decide, PROBLEM_CONFIGURATION, "there is no workflow '%.*s'%s%.*s %s",
                     (int)name.size, (const char *)name.data,
                     child.version.size > 0 ? " of version " : "", (int)child.version.size,
@@ -136,15 +134,12 @@ static enum pawl_error refuse(struct decide *decide, struct bytes asker, struct 
                     is_own ? "to run" : "that names this namespace in metadata.pawl.runBy");
 }
 
-static enum pawl_error type_make(struct decide *decide, struct bytes asker, struct child_name child,
-                                 struct bytes *type_out)
+static void type_make(struct decide *decide, struct bytes asker, struct child_name child,
+                      struct bytes *type_out)
 {
     const struct bytes name = name_for(decide, asker, child);
-    if (name.data == NULL)
-        return PAWL_E_NO_MEMORY;
     *type_out = wf_text(decide, "%.*s:%.*s", (int)name.size, (const char *)name.data,
                         (int)child.version.size, (const char *)child.version.data);
-    return type_out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
 }
 
 enum pawl_error wf_child_type(struct decide *decide, struct bytes asker, struct child_name child,
@@ -155,7 +150,8 @@ enum pawl_error wf_child_type(struct decide *decide, struct bytes asker, struct 
     if (error == PAWL_E_NOT_FOUND)
         return refuse(decide, asker, child);
     TRY(error);
-    return type_make(decide, asker, found, type_out);
+    type_make(decide, asker, found, type_out);
+    return PAWL_OK;
 }
 
 /* Each time that the task is begun it leaves one of these; so it does when its child fails. */
@@ -197,11 +193,12 @@ enum pawl_error wf_child_choose(struct decide *decide, const struct run *run, st
         return wf_child_type(decide, asker, child, type_out);
     if (mark->kind != EV_TASK_FAULTED) {
         *type_out = arena_copy(decide->arena, mark->type);
-        return type_out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+        return PAWL_OK;
     }
     if (mark->value.size > 0) /* past.h: it was refused */
         return refuse(decide, asker, child);
-    return type_make(decide, asker, child, type_out); /* its input fails again, whichever it is */
+    type_make(decide, asker, child, type_out); /* its input fails again, whichever it is */
+    return PAWL_OK;
 }
 
 struct child_name wf_child_name(const struct errand *errand)

@@ -67,19 +67,13 @@ static enum pawl_error following_find(struct decide *decide, struct following *f
     const struct bytes begin = arena_next(decide->arena, key);
     const struct bytes end = key_timer(decide->arena, be64_get(key.data) + 1, none, 0);
     size_t count;
-    if (begin.data == NULL || end.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_TIMER, begin, end, BATCH_EVENTS_MAX - 1, following->rows,
                    &count));
     following->timers = arena_room(decide->arena, (count + 1) * sizeof *following->timers);
-    if (following->timers == NULL)
-        return PAWL_E_NO_MEMORY;
     for (following->count = 0; following->count < count; following->count++) {
         struct timer_row *timer = &following->timers[following->count];
         const enum pawl_error error = codec_decode(
             &schema_timer_row, following->rows[following->count].value, decide->arena, timer, NULL);
-        if (error == PAWL_E_NO_MEMORY)
-            return error;
         if (error != PAWL_OK || timer->kind != TIMER_EVENT_EXPIRY)
             break;
     }
@@ -93,8 +87,6 @@ static enum pawl_error batch_find(struct decide *decide, const struct timer_row 
     struct following following;
     TRY(following_find(decide, &following));
     batch->all = arena_room(decide->arena, (following.count + 1) * sizeof *batch->all);
-    if (batch->all == NULL)
-        return PAWL_E_NO_MEMORY;
     batch->all[0] = expiry_of(decide->command->timer_key, first);
     batch->count = 1;
     for (size_t i = 0; i < following.count; i++) {
@@ -117,8 +109,6 @@ static enum pawl_error range_find(struct decide *decide, const struct timer_row 
     if (count == 0) /* its timer is deleted with its last event */
         return PAWL_E_CORRUPT;
     batch->all = arena_room(decide->arena, count * sizeof *batch->all);
-    if (batch->all == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < count; i++) {
         struct event_row row;
         TRY(codec_decode(&schema_event_row, rows[i].value, decide->arena, &row, NULL));
@@ -162,8 +152,6 @@ static enum pawl_error listeners_read(struct decide *decide, struct expiry *expi
     const struct bytes prefix = key_topic_runs(decide->arena, expiry->namespace_name, topic);
     struct row rows[SCHEDULES_MAX];
     size_t count;
-    if (prefix.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_TOPIC, prefix, key_end(decide->arena, prefix), SCHEDULES_MAX,
                    rows, &count));
     for (size_t i = 0; i < count; i++)

@@ -29,8 +29,6 @@ enum pawl_error contacts_scan(const struct changes *rows, enum issued_kind kind,
     assert(kind == ISSUED_CANDIDATE || kind == ISSUED_REQUESTER);
     const struct bytes begin = issued_key(rows->arena, kind, bytes_of(NULL, 0));
     const struct bytes end = key_end(rows->arena, begin);
-    if (begin.data == NULL || end.data == NULL)
-        return PAWL_E_NO_MEMORY;
 
     return rows->view->scan(rows->view->self, TABLE_CREDENTIAL, begin, end, limit, found_out,
                             count_out);
@@ -92,8 +90,6 @@ static enum pawl_error total_change(struct decide *decide, bool is_added)
         return changes_delete(&decide->changes, TABLE_CREDENTIAL, key);
 
     uint8_t *row = arena_alloc(decide->arena, 8);
-    if (row == NULL)
-        return PAWL_E_NO_MEMORY;
     be64_put(row, is_added ? total + 1 : total - 1);
     return changes_put(&decide->changes, TABLE_CREDENTIAL, key, bytes_of(row, 8));
 }

@@ -15,8 +15,6 @@ static enum pawl_error strict_copy(const struct template *from, enum strictness 
     if (from->count == 0)
         return PAWL_OK;
     struct template *parts = arena_array(arena, from->count, sizeof *parts);
-    if (parts == NULL)
-        return PAWL_E_NO_MEMORY;
     to->parts = parts;
     for (size_t i = 0; i < from->count; i++)
         TRY(strict_copy(&from->parts[i], strictness, arena, &parts[i]));
@@ -28,8 +26,6 @@ enum pawl_error wf_human_names_compile(const struct template *arguments, struct 
                                        const struct template **lists_out)
 {
     struct template *lists = arena_array(arena, LIST_COUNT, sizeof *lists);
-    if (lists == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < arguments->count; i++)
         for (size_t list = 0; list < LIST_COUNT; list++)
             if (bytes_equal(arguments->keys[i], bytes_string(list_keys[list])))

@@ -137,8 +137,6 @@ static enum pawl_error listing_add(struct decide *decide, struct run *run,
 
     task->title = wf_human_title(arguments);
     task->decider = wf_decider_name(decide->arena, &viewer);
-    if (task->decider.data == NULL)
-        return PAWL_E_NO_MEMORY;
     return changes_put_new(&decide->changes, TABLE_SEARCH,
                            inbox_key(decide->arena, run->row.namespace_name, run->id, task),
                            bytes_of(NULL, 0));

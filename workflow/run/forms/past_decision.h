@@ -16,7 +16,7 @@
 
 /* Returns the key in TABLE_TAKEN of a decided task. */
 struct bytes wf_decision_key(struct arena *arena, struct id128 run, uint32_t number);
-/* Returns the name of the viewer's rows of the kind INBOX_DECIDED. No data: no memory. */
+/* Returns the name of the viewer's rows of the kind INBOX_DECIDED. */
 struct bytes wf_decider_name(struct arena *arena, const struct task_viewer *viewer);
 /* Returns the title of the schema's alternative that has this constant, or no bytes. */
 struct bytes wf_choice_label(struct bytes schema, struct bytes answer);

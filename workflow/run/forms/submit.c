@@ -148,8 +148,6 @@ static enum pawl_error submit_once(struct decide *decide)
     struct request_row request;
     struct command *filled = ARENA_NEW(decide->arena, struct command);
     bool is_known;
-    if (filled == NULL)
-        return PAWL_E_NO_MEMORY;
 
     *filled = *decide->command;
     TRY(wf_request_find(decide, &request, &is_known));

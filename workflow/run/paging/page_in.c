@@ -21,8 +21,6 @@ static enum pawl_error lane_insert(struct decide *decide, const struct run *run,
                                    struct token_row *lane, struct token **previous)
 {
     struct token *token = ARENA_NEW(decide->arena, struct token);
-    if (token == NULL)
-        return PAWL_E_NO_MEMORY;
     lane_timeouts_update(lane, run->tokens->frames);
     TRY(wf_token_open(lane, token));
 

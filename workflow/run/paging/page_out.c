@@ -20,6 +20,7 @@
 
 #include "proto/base/array.h"
 #include "workflow/rows/derived/branch_state.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/paging/stub.h"
 #include "workflow/run/paging/values.h"
 
@@ -84,24 +85,18 @@ static size_t waiting_count(const struct run_row *row)
 }
 
 /* Replaces the list by a copy with room for `spare` further elements. */
-static enum pawl_error list_copy(struct arena *arena, struct list *list, size_t element_bytes,
-                                 size_t spare)
+static void list_copy(struct arena *arena, struct list *list, size_t element_bytes, size_t spare)
 {
     void *copy = arena_room(arena, (list->count + spare) * element_bytes);
-    if (copy == NULL)
-        return PAWL_E_NO_MEMORY;
     if (list->count > 0)
         memcpy(copy, list->elements, list->count * element_bytes);
     list->elements = copy;
-    return PAWL_OK;
 }
 
-static enum pawl_error moved_add(struct pager *pager, const struct moved *moved)
+static void moved_add(struct pager *pager, const struct moved *moved)
 {
-    if (!ARENA_RESERVE(pager->decide->arena, &pager->moved, &pager->capacity, pager->count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(pager->decide->arena, &pager->moved, &pager->capacity, pager->count + 1);
     pager->moved[pager->count++] = *moved;
-    return PAWL_OK;
 }
 
 /* ---- the old pages ---- */
@@ -127,7 +122,7 @@ static enum pawl_error sparse_pages_take(struct pager *pager)
         for (; page->present != 0; page->present &= page->present - 1) {
             struct moved moved = {.stub = *page_stub(page, page->present)};
             TRY(page_body(page, &moved.stub, &moved.body));
-            TRY(moved_add(pager, &moved));
+            moved_add(pager, &moved);
         }
     }
     pager->taken_over_count = pager->count;
@@ -180,7 +175,8 @@ static enum pawl_error operation_move(struct pager *pager, const struct code_ope
 
     pager->fresh[pager->count - pager->taken_over_count] =
         (struct paged_operation){.operation = *operation, .lane = {lane, lane != NULL}};
-    return moved_add(pager, &moved);
+    moved_add(pager, &moved);
+    return PAWL_OK;
 }
 
 /* Removes the waiting operations and their lanes from the stored header. */
@@ -192,8 +188,6 @@ static enum pawl_error waiting_move(struct pager *pager)
     struct token_row *tokens = pager->row->tokens.elements, *remaining = stored->tokens.elements;
     bool *is_moved = arena_array(pager->decide->arena, list->count, sizeof *is_moved);
     pager->fresh = arena_room(pager->decide->arena, list->count * sizeof *pager->fresh);
-    if (is_moved == NULL || pager->fresh == NULL)
-        return PAWL_E_NO_MEMORY;
 
     size_t kept = 1;
     for (size_t i = 1; i < stored->tokens.count; i++) {
@@ -216,11 +210,11 @@ static enum pawl_error waiting_move(struct pager *pager)
     return PAWL_OK;
 }
 
-static enum pawl_error bodies_encode(struct pager *pager)
+static void bodies_encode(struct pager *pager)
 {
     struct paging *paging = run_paging(pager->stored);
     const size_t count = pager->count - pager->taken_over_count;
-    TRY(wf_values_page_out(pager->decide, pager->stored, pager->fresh, count));
+    wf_values_page_out(pager->decide, pager->stored, pager->fresh, count);
 
     for (size_t i = 0; i < count; i++) {
         struct moved *moved = &pager->moved[pager->taken_over_count + i];
@@ -228,26 +222,21 @@ static enum pawl_error bodies_encode(struct pager *pager)
         if (moved->stub.is_listening) /* any kept event may be for it */
             paging->searched = (struct event_number){0, 0};
 
-        moved->body =
-            codec_encode_in(pager->decide->arena, &schema_paged_operation, &pager->fresh[i]);
-        if (moved->body.data == NULL)
-            return PAWL_E_NO_MEMORY;
+        moved->body = wf_encode(pager->decide, &schema_paged_operation, &pager->fresh[i]);
     }
-    return PAWL_OK;
 }
 
 /* ---- the new pages ---- */
 
-static enum pawl_error page_encode(struct arena *arena, const struct moved *moved, size_t count,
-                                   struct bytes *value_out)
+static void page_encode(struct decide *decide, const struct moved *moved, size_t count,
+                        struct bytes *value_out)
 {
+    struct arena *arena = decide->arena;
     size_t bytes = 0;
     for (size_t i = 0; i < count; i++)
         bytes += moved[i].body.size;
     struct stub *stubs = arena_room(arena, count * sizeof *stubs);
     uint8_t *bodies = arena_room(arena, bytes);
-    if (stubs == NULL || bodies == NULL)
-        return PAWL_E_NO_MEMORY;
 
     for (size_t i = 0, offset = 0; i < count; offset += moved[i++].body.size) {
         stubs[i] = moved[i].stub;
@@ -257,16 +246,14 @@ static enum pawl_error page_encode(struct arena *arena, const struct moved *move
     }
 
     const struct page_row row = {bytes_of(stubs, count * sizeof *stubs), bytes_of(bodies, bytes)};
-    *value_out = codec_encode_in(arena, &schema_page_row, &row);
-    return value_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    *value_out = wf_encode(decide, &schema_page_row, &row);
 }
 
 /* Lists the next page in a header, with the bits of its first `count` operations set. */
-static enum pawl_error page_list(struct arena *arena, struct run_row *row, size_t row_bytes,
-                                 size_t count)
+static void page_list(struct arena *arena, struct run_row *row, size_t row_bytes, size_t count)
 {
     struct paging *paging = run_paging(row);
-    TRY(list_copy(arena, &paging->pages, sizeof(struct listed_page), 1));
+    list_copy(arena, &paging->pages, sizeof(struct listed_page), 1);
 
     struct listed_page *pages = paging->pages.elements;
     pages[paging->pages.count++] = (struct listed_page){
@@ -274,7 +261,6 @@ static enum pawl_error page_list(struct arena *arena, struct run_row *row, size_
         .row_bytes = (uint32_t)row_bytes,
         .present = count < PAGE_OPERATIONS_MAX ? ((uint64_t)1 << count) - 1 : UINT64_MAX};
     row->stored_bytes += row_bytes;
-    return PAWL_OK;
 }
 
 static enum pawl_error pages_write(struct pager *pager)
@@ -284,12 +270,12 @@ static enum pawl_error pages_write(struct pager *pager)
         const size_t left = pager->count - at;
         const size_t count = left < PAGE_OPERATIONS_MAX ? left : PAGE_OPERATIONS_MAX;
         struct bytes value;
-        TRY(page_encode(arena, &pager->moved[at], count, &value));
+        page_encode(pager->decide, &pager->moved[at], count, &value);
 
         /* The decision's own row lacks only the operations that come from other pages. */
         const size_t lacking = pager->taken_over_count > at ? pager->taken_over_count - at : 0;
-        TRY(page_list(arena, pager->row, value.size, lacking));
-        TRY(page_list(arena, pager->stored, value.size, count));
+        page_list(arena, pager->row, value.size, lacking);
+        page_list(arena, pager->stored, value.size, count);
         TRY(changes_put_new(&pager->decide->changes, TABLE_TAKEN,
                             key_code_page(arena, pager->id, run_paging(pager->row)->page_last),
                             value));
@@ -299,43 +285,39 @@ static enum pawl_error pages_write(struct pager *pager)
 
 /* ---- the header ---- */
 
-static enum pawl_error paging_start(struct arena *arena, struct code_row *code)
+static void paging_start(struct arena *arena, struct code_row *code)
 {
     struct paging *paging = ARENA_NEW(arena, struct paging);
     uint32_t *counts = arena_array(arena, PAGED_COUNTS, sizeof *counts);
-    if (paging == NULL || counts == NULL)
-        return PAWL_E_NO_MEMORY;
 
     paging->counts = (struct list){counts, PAGED_COUNTS};
     code->paging = (struct list){paging, 1};
-    return PAWL_OK;
 }
 
 /* Copies the parts that paging out changes. */
-static enum pawl_error header_copy(struct arena *arena, const struct run_row *row,
-                                   struct run_row *copy)
+static void header_copy(struct arena *arena, const struct run_row *row, struct run_row *copy)
 {
     *copy = *row;
-    TRY(list_copy(arena, &copy->tokens, sizeof(struct token_row), 0));
-    TRY(list_copy(arena, &copy->values, sizeof(struct live_value), 0));
-    TRY(list_copy(arena, &copy->code, sizeof(struct code_row), 0));
-    TRY(list_copy(arena, &run_code(copy)->operations, sizeof(struct code_operation), 0));
-    TRY(list_copy(arena, &run_code(copy)->paging, sizeof(struct paging), 0));
-    return list_copy(arena, &run_paging(copy)->counts, sizeof(uint32_t), 0);
+    list_copy(arena, &copy->tokens, sizeof(struct token_row), 0);
+    list_copy(arena, &copy->values, sizeof(struct live_value), 0);
+    list_copy(arena, &copy->code, sizeof(struct code_row), 0);
+    list_copy(arena, &run_code(copy)->operations, sizeof(struct code_operation), 0);
+    list_copy(arena, &run_code(copy)->paging, sizeof(struct paging), 0);
+    list_copy(arena, &run_paging(copy)->counts, sizeof(uint32_t), 0);
 }
 
 static enum pawl_error waiting_page_out(struct pager *pager)
 {
     struct arena *arena = pager->decide->arena;
     if (run_paging(pager->row) == NULL)
-        TRY(paging_start(arena, run_code(pager->row)));
+        paging_start(arena, run_code(pager->row));
     lanes_number(pager->row);
     TRY(sparse_pages_take(pager));
     TRY(empty_pages_delete(pager->decide, pager->id, pager->row));
 
-    TRY(header_copy(arena, pager->row, pager->stored));
+    header_copy(arena, pager->row, pager->stored);
     TRY(waiting_move(pager));
-    TRY(bodies_encode(pager));
+    bodies_encode(pager);
     return pages_write(pager);
 }
 

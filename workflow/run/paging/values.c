@@ -22,8 +22,8 @@ static void value_pin(const struct run_row *header, struct list *pinned, uint32_
 }
 
 /* Pins what code_mark and token_mark in state/value.c would mark. */
-static enum pawl_error operation_pin(struct arena *arena, const struct run_row *header,
-                                     struct paged_operation *paged)
+static void operation_pin(struct arena *arena, const struct run_row *header,
+                          struct paged_operation *paged)
 {
     const struct list lanes = paged->lane.count > 0 ? paged->lane : paged->operation.place;
     const struct token_row *lane = lanes.elements;
@@ -31,12 +31,10 @@ static enum pawl_error operation_pin(struct arena *arena, const struct run_row *
     struct list *pinned = &paged->pinned_values;
     pinned->elements =
         arena_room(arena, (1 + LANE_VALUES + FRAME_VALUES * frame_count) * sizeof(uint32_t));
-    if (pinned->elements == NULL)
-        return PAWL_E_NO_MEMORY;
 
     value_pin(header, pinned, paged->operation.outcome);
     if (lanes.count == 0)
-        return PAWL_OK;
+        return;
 
     value_pin(header, pinned, lane->value);
     value_pin(header, pinned, branch_kept_error(lane).value);
@@ -50,7 +48,6 @@ static enum pawl_error operation_pin(struct arena *arena, const struct run_row *
         for (size_t k = 0; k < FRAME_VALUES; k++)
             value_pin(header, pinned, numbers[k]);
     }
-    return PAWL_OK;
 }
 
 /* The history reads an inlined value from the header, and storage/sharing.c counts the patches that
@@ -61,14 +58,12 @@ static bool can_leave(const struct live_value *value, const struct slot *slot)
            (!value->is_patch || value->is_lasting);
 }
 
-static enum pawl_error own_values_take(struct arena *arena, const struct run_row *header,
-                                       const struct slot *slots, struct paged_operation *paged)
+static void own_values_take(struct arena *arena, const struct run_row *header,
+                            const struct slot *slots, struct paged_operation *paged)
 {
     const struct live_value *values = header->values.elements;
     uint32_t *numbers = paged->pinned_values.elements;
     struct live_value *own = arena_room(arena, paged->pinned_values.count * sizeof *own);
-    if (own == NULL)
-        return PAWL_E_NO_MEMORY;
 
     size_t own_count = 0, kept = 0;
     for (size_t i = 0; i < paged->pinned_values.count; i++) {
@@ -82,19 +77,18 @@ static enum pawl_error own_values_take(struct arena *arena, const struct run_row
     }
     paged->own_values = (struct list){own, own_count};
     paged->pinned_values.count = kept;
-    return PAWL_OK;
 }
 
-enum pawl_error wf_values_page_out(struct decide *decide, struct run_row *header,
-                                   struct paged_operation *paged, size_t count)
+void wf_values_page_out(struct decide *decide, struct run_row *header,
+                        struct paged_operation *paged, size_t count)
 {
     /* Marking comes first, because it takes every pin for a reference. */
     const struct slot *slots;
-    TRY(wf_header_values_mark(decide, header, &slots));
+    wf_header_values_mark(decide, header, &slots);
     for (size_t i = 0; i < count; i++)
-        TRY(operation_pin(decide->arena, header, &paged[i]));
+        operation_pin(decide->arena, header, &paged[i]);
     for (size_t i = 0; i < count; i++)
-        TRY(own_values_take(decide->arena, header, slots, &paged[i]));
+        own_values_take(decide->arena, header, slots, &paged[i]);
 
     struct live_value *values = header->values.elements;
     size_t kept = 0;
@@ -102,5 +96,4 @@ enum pawl_error wf_values_page_out(struct decide *decide, struct run_row *header
         if (!can_leave(&values[i], &slots[i]))
             values[kept++] = values[i];
     header->values.count = kept;
-    return PAWL_OK;
 }

@@ -12,7 +12,7 @@
 #include "workflow/run/decision/decide.h"
 
 /* Fills the lists of values of operations that have just been removed from `header`. */
-MUST_USE enum pawl_error wf_values_page_out(struct decide *decide, struct run_row *header,
-                                            struct paged_operation *paged, size_t count);
+void wf_values_page_out(struct decide *decide, struct run_row *header,
+                        struct paged_operation *paged, size_t count);
 
 #endif

@@ -66,8 +66,6 @@ static enum pawl_error chunk_store(struct decide *decide, struct large_member *m
     const struct msg_chunk_put *put = &decide->command->chunk_put;
     const size_t piece_bytes = member_piece_bytes(member->handle.size, put->index);
     uint8_t *piece = arena_room(decide->arena, piece_bytes);
-    if (piece == nullptr)
-        return PAWL_E_NO_MEMORY;
 
     const enum pawl_error error =
         chunk_verify(put->data, put->digests, put->index, piece, piece_bytes);

@@ -13,8 +13,6 @@ static struct bytes ended_logins_add(struct arena *arena, struct bytes ended, st
 {
     uint8_t *all = arena_room(arena, ended.size + sizeof login);
     size_t place = ended.size;
-    if (all == NULL)
-        return bytes_of(NULL, 0);
 
     if (ended.size > 0)
         memcpy(all, ended.data, ended.size);
@@ -46,8 +44,6 @@ enum pawl_error wf_log_out(struct decide *decide)
         return PAWL_OK;
 
     row.ended_logins = ended_logins_add(decide->arena, row.ended_logins, login);
-    if (row.ended_logins.data == NULL)
-        return PAWL_E_NO_MEMORY;
     assert(credential_login_has_ended(&row, login));
     return changes_put_row(&decide->changes, TABLE_CREDENTIAL, key, &schema_credential_row, &row,
                            false);

@@ -28,8 +28,6 @@ static enum pawl_error index_read(struct decide *decide, struct bytes index_key,
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 
     row = arena_copy(decide->arena, row); /* the entries outlive the row's replacement */
-    if (row.data == NULL)
-        return PAWL_E_NO_MEMORY;
 
     for (struct value_cursor rest = value_cursor_of(row); rest.at != rest.end;) {
         struct value_head key, type;

@@ -20,8 +20,6 @@ enum pawl_error wf_record_put(struct decide *decide, struct bytes key,
                               const struct msg_serve_record *record)
 {
     uint8_t *row = arena_alloc(decide->arena, 8 + record->value.size);
-    if (row == NULL)
-        return PAWL_E_NO_MEMORY;
 
     be64_put(row, record->version);
     memcpy(row + 8, record->value.data, record->value.size);

@@ -68,25 +68,23 @@ static uint32_t mark_of(const struct token *token, uint32_t depth)
 }
 
 /* Notes for `token` the outermost branch or item of `ended`, from the frame at `depth` inwards. */
-static enum pawl_error branch_note(struct decide *decide, const struct run *run,
-                                   struct token *token, const struct token *ended, uint32_t depth)
+static void branch_note(struct decide *decide, const struct run *run, struct token *token,
+                        const struct token *ended, uint32_t depth)
 {
     while (depth < ended->frame_count && !is_concurrent(wf_run_task(run, &ended->frames[depth])))
         depth++;
     if (depth == ended->frame_count || run->definition->is_code || !wf_effects_are_kept(run))
-        return PAWL_OK;
+        return;
 
     const struct task_frame *frame = &ended->frames[depth];
     const struct task *task = wf_run_task(run, frame);
     if (task->first == 0 || (task->is_batch && has_joined(ended, depth)))
-        return PAWL_OK; /* an idle lane has no item */
+        return; /* an idle lane has no item */
 
     struct item_buffer buffer;
     const struct token around = {.frames = ended->frames, .frame_count = depth + 1};
     const struct bytes item = wf_item_path(&around, wf_item_depth(run, &around), &buffer);
     struct abandoned *noted = ARENA_NEW(decide->arena, struct abandoned);
-    if (noted == NULL)
-        return PAWL_E_NO_MEMORY;
 
     *noted =
         (struct abandoned){.scope = task->is_batch ? task : branch_task(run, task, frame->branch),
@@ -94,7 +92,6 @@ static enum pawl_error branch_note(struct decide *decide, const struct run *run,
                            .item = arena_copy(decide->arena, item),
                            .next = token->abandoned};
     token->abandoned = noted;
-    return item.size == 0 || noted->item.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
 }
 
 enum pawl_error wf_abandoned_note_others(struct decide *decide, const struct run *run,
@@ -103,7 +100,7 @@ enum pawl_error wf_abandoned_note_others(struct decide *decide, const struct run
     for (const struct token *other = run->tokens; other != NULL; other = other->next) {
         const uint32_t shared = other != token ? wf_frames_shared(token, other) : 0;
         if (shared > depth)
-            TRY(branch_note(decide, run, token, other, shared - 1));
+            branch_note(decide, run, token, other, shared - 1);
     }
     return PAWL_OK;
 }
@@ -112,7 +109,8 @@ enum pawl_error wf_abandoned_note_own(struct decide *decide, const struct run *r
                                       struct token *token, uint32_t depth)
 {
     assert(depth < token->frame_count);
-    return branch_note(decide, run, token, token, depth);
+    branch_note(decide, run, token, token, depth);
+    return PAWL_OK;
 }
 
 enum pawl_error wf_abandoned_note_losers(struct decide *decide, const struct run *run,
@@ -124,7 +122,7 @@ enum pawl_error wf_abandoned_note_losers(struct decide *decide, const struct run
 
     for (const struct token *other = run->tokens; other != NULL; other = other->next)
         if (other != token && !has_joined(other, depth) && wf_frames_shared(token, other) > depth)
-            TRY(branch_note(decide, run, token, other, depth));
+            branch_note(decide, run, token, other, depth);
     return PAWL_OK;
 }
 
@@ -162,18 +160,15 @@ static enum pawl_error work_remains(struct decide *decide, const struct run *run
     return PAWL_OK;
 }
 
-static enum pawl_error items_read(struct decide *decide, struct bytes array, struct list *items_out)
+static void items_read(struct decide *decide, struct bytes array, struct list *items_out)
 {
     struct node_elements indices = node_elements_of(array);
     uint32_t *items = arena_array(decide->arena, indices.left + 1, sizeof *items);
-    if (items == NULL)
-        return PAWL_E_NO_MEMORY;
 
     *items_out = (struct list){items, 0};
     int64_t index;
     for (struct bytes each; node_element_next(&indices, &each) && value_integer(each, &index);)
         items[items_out->count++] = (uint32_t)index;
-    return PAWL_OK;
 }
 
 /* Returns whether the work with this key has an entry. The entry of a step that has completed
@@ -210,7 +205,7 @@ static enum pawl_error work_list(struct decide *decide, struct run *run,
                                  .is_interrupted = true,
                                  .cause = LISTED_ABANDONED};
     const uint32_t count_before = run->row.unknown_count;
-    TRY(items_read(decide, undo.items, &entry.items));
+    items_read(decide, undo.items, &entry.items);
     TRY(wf_unknown_add(decide, run, &entry));
 
     TRY(wf_unknown_list(decide, run, &listed));

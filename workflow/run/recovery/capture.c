@@ -32,8 +32,6 @@ static enum pawl_error incident_raise(struct decide *decide, struct run *run, st
                                       const char *kind, struct bytes pointer, struct bytes detail)
 {
     const struct bytes stopped_by = was_resolved(run, pointer) ? detail : run->stopped_by;
-    if (detail.data == NULL)
-        return PAWL_E_NO_MEMORY;
     token->row.step = 0;
     TRY(wf_run_pause(decide, run, token, kind, pointer, detail));
     run->stopped_by = stopped_by;
@@ -102,7 +100,7 @@ static enum pawl_error room_check(struct decide *decide, struct run *run, const 
                           "pending compensations; migrate it to a version that calls pawl.commit "
                           "and retry, or cancel it",
                           TEXT_OF(task->name), limit);
-    return detail_out->data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 /* Only a step is checked, because the tasks of a function can still change $context. */

@@ -75,17 +75,14 @@ bool wf_effects_are_kept(const struct run *run)
     return run->reliving == NULL && !WF_MUTANT(OUTCOME_UNNAMED);
 }
 
-static enum pawl_error items_find(struct decide *decide, const struct run *run,
-                                  const struct token *token, struct list *items_out)
+static void items_find(struct decide *decide, const struct run *run, const struct token *token,
+                       struct list *items_out)
 {
     uint32_t *items = arena_array(decide->arena, token->frame_count, sizeof *items);
-    if (items == NULL)
-        return PAWL_E_NO_MEMORY;
     *items_out = (struct list){items, 0};
     for (uint32_t i = 0; i < token->frame_count && run->definition != NULL; i++)
         if (wf_run_task(run, &token->frames[i])->kind->has_rounds)
             items[items_out->count++] = token->frames[i].round;
-    return PAWL_OK;
 }
 
 /* Adds what the rule in rows/derived/note.h needs to know about the step. */
@@ -131,7 +128,7 @@ static enum pawl_error step_list(struct decide *decide, struct run *run, const s
     entry.task = step->pointer;
     entry.type = step->type;
     TRY(wf_idempotency_key(decide->arena, run->id, step, &entry.key));
-    TRY(items_find(decide, run, token, &entry.items));
+    items_find(decide, run, token, &entry.items);
 
     struct token call = *token;
     call.frame_count = wf_compensated_frames(run, token);
@@ -158,7 +155,8 @@ static enum pawl_error step_list(struct decide *decide, struct run *run, const s
 
     /* A step that has failed has already passed its number from the token to the fault. */
     const uint32_t number = token->row.step != 0 ? token->row.step : decide->fault.step;
-    return wf_unknown_attempt_note(decide, run, listed, number);
+    wf_unknown_attempt_note(decide, run, listed, number);
+    return PAWL_OK;
 }
 
 /* Notes on the undecided compensation of the innermost call that a step of it has completed. */

@@ -30,8 +30,6 @@ enum pawl_error wf_problem_summary(struct arena *arena, const struct problem *pr
     const struct bytes title = problem->title, separator = BYTES_LITERAL(": ");
     const size_t size = title.size + separator.size + problem->detail.size;
     uint8_t *text = arena_room(arena, size);
-    if (text == NULL)
-        return PAWL_E_NO_MEMORY;
 
     memcpy(text, title.data, title.size);
     memcpy(text + title.size, separator.data, separator.size);

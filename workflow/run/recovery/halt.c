@@ -207,8 +207,6 @@ enum pawl_error wf_halt_write(struct decide *decide, struct run *run, struct tok
     TRY(wf_fault_pack(decide, step->pointer));
 
     struct doubt *doubt = ARENA_NEW(decide->arena, struct doubt);
-    if (doubt == NULL)
-        return PAWL_E_NO_MEMORY;
     *doubt = (struct doubt){.check = DOUBT_REPEATED_WRITE,
                             .id = wf_sum(DOUBT_REPEATED_WRITE, step->pointer)};
     decide->doubt = doubt;

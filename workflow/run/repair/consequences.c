@@ -23,25 +23,20 @@ bool wf_is_preview(const struct decide *decide)
     return decide->command->control.is_dry_run || decide->context->evaluated != NULL;
 }
 
-enum pawl_error wf_consequence_add(struct decide *decide, struct run *run, struct consequence added)
+void wf_consequence_add(struct decide *decide, struct run *run, struct consequence added)
 {
-    if (added.message.data == NULL)
-        return PAWL_E_NO_MEMORY;
     if (run->reliving != NULL)
-        return PAWL_OK;
+        return;
 
     struct consequence **link = &run->consequences;
     for (size_t count = 0; *link != NULL; link = &(*link)->next) {
         count += (*link)->kind == added.kind;
         if (count == OF_ONE_KIND_MAX || bytes_equal((*link)->message, added.message))
-            return PAWL_OK;
+            return;
     }
 
     *link = ARENA_NEW(decide->arena, struct consequence);
-    if (*link == NULL)
-        return PAWL_E_NO_MEMORY;
     **link = added;
-    return PAWL_OK;
 }
 
 static void consequence_pack(struct buffer *out, const struct consequence *each)

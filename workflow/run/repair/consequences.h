@@ -30,8 +30,7 @@ struct consequence {
 /* Returns whether the command is a dry run, or a part of a batch's evaluation. */
 bool wf_is_preview(const struct decide *decide);
 /* Adds it to the run, unless that has one with the same message, or too many of its kind. */
-MUST_USE enum pawl_error wf_consequence_add(struct decide *decide, struct run *run,
-                                            struct consequence added);
+void wf_consequence_add(struct decide *decide, struct run *run, struct consequence added);
 /* Packs the pair `consequences`, the most urgent kind first, unless the list is empty. */
 void wf_consequences_pack(struct buffer *out, const struct consequence *first);
 /* Returns the task's whole path, or words for the workflow itself, followed by `words`. The data is

@@ -114,8 +114,6 @@ enum pawl_error wf_items_migration_check(struct decide *decide, const struct run
     const struct token_row *failed = run->failed.elements;
     struct lane_census census = {
         .most = arena_array(decide->arena, tasks->to->task_count, sizeof *census.most)};
-    if (census.most == NULL)
-        return PAWL_E_NO_MEMORY;
     for (const struct token *token = run->tokens; token != NULL; token = token->next)
         TRY(place_check(decide, run, tasks, token, &census));
     for (size_t i = 0; i < run->failed.count; i++) {

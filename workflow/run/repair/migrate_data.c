@@ -22,8 +22,6 @@ enum pawl_error wf_version_change(struct decide *decide, struct run *run,
                          REASON_WITH(decide->arena, TOO_MANY_MIGRATIONS,
                                      named_number("limit", PAST_VERSIONS_MAX)),
                          "a run can be migrated at most %d times", PAST_VERSIONS_MAX);
-    if (past == NULL)
-        return PAWL_E_NO_MEMORY;
     if (count > 0)
         memcpy(past, row->past_versions.elements, count * sizeof *past);
     past[count] = (struct past_version){row->version, row->step_last};
@@ -33,15 +31,13 @@ enum pawl_error wf_version_change(struct decide *decide, struct run *run,
     return PAWL_OK;
 }
 
-enum pawl_error wf_migration_tokens(struct decide *decide, const struct run *run,
-                                    const struct token **first_out)
+void wf_migration_tokens(struct decide *decide, const struct run *run,
+                         const struct token **first_out)
 {
     const struct token_row *failed = run->failed.elements;
     struct token *first = run->tokens; /* a replay may have left `failed` behind */
     for (size_t i = first == NULL ? run->failed.count : 0; i-- > 0;) {
         struct token *token = ARENA_NEW(decide->arena, struct token);
-        if (token == NULL)
-            return PAWL_E_NO_MEMORY;
         *token = (struct token){.row = failed[i],
                                 .frames = failed[i].frames.elements,
                                 .frame_count = (uint32_t)failed[i].frames.count,
@@ -49,7 +45,6 @@ enum pawl_error wf_migration_tokens(struct decide *decide, const struct run *run
         first = token;
     }
     *first_out = first;
-    return PAWL_OK;
 }
 
 static enum pawl_error loop_pack(struct decide *decide, struct run *run, const struct token *token,
@@ -74,7 +69,7 @@ static enum pawl_error collected_report(struct decide *decide, struct run *run)
     const struct token *token, *previous = NULL;
     struct bytes loops;
     uint32_t count = 0;
-    TRY(wf_migration_tokens(decide, run, &token));
+    wf_migration_tokens(decide, run, &token);
     for (; token != NULL; previous = token, token = token->next)
         for (uint32_t i = previous != NULL ? wf_frames_shared(previous, token) : 0;
              i < token->frame_count; i++) {

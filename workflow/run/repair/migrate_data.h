@@ -17,7 +17,7 @@ MUST_USE enum pawl_error wf_migration_needs(struct decide *decide, struct run *r
 /* Replaces pending compensations with the recovered ones. PAWL_E_CONFLICT if any is missing. */
 MUST_USE enum pawl_error wf_migration_renew(struct decide *decide, struct run *run);
 /* Sets `first_out` to the run's tokens, or to copies of those with which it has failed. */
-MUST_USE enum pawl_error wf_migration_tokens(struct decide *decide, const struct run *run,
-                                             const struct token **first_out);
+void wf_migration_tokens(struct decide *decide, const struct run *run,
+                         const struct token **first_out);
 
 #endif

@@ -129,7 +129,8 @@ static enum pawl_error report(struct decide *decide, struct run *run,
         .message = wf_consequence_message(decide->arena, deadline->task, words),
         .due_us = *deadline->due_us,
         .is_renewable = kind == CONSEQUENCE_DEADLINE_KEPT && is_renewable(deadline)};
-    return wf_consequence_add(decide, run, consequence);
+    wf_consequence_add(decide, run, consequence);
+    return PAWL_OK;
 }
 
 static enum pawl_error timer_replace(struct decide *decide, struct run *run,

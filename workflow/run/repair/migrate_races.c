@@ -51,7 +51,7 @@ static enum pawl_error next_branch_start(struct decide *decide, struct run *run,
         struct token *rival;
         uint32_t input;
         TRY(wf_value_add(decide, run, value_empty_map, &input));
-        TRY(wf_token_split(decide, token, &rival));
+        wf_token_split(decide, token, &rival);
         rival->frame_count = depth + 1;
         wf_token_top(rival)->branch++;
         wf_token_enter(rival, task, input);

@@ -69,7 +69,8 @@ static enum pawl_error change_decide(const struct variables_plan *plan,
         .title = utf8_cut(update->title, 120),
         .message = wf_text(decide, "'%.*s' %s", TEXT_OF(update->title),
                            *is_kept_out ? "keeps its approved value" : words)};
-    return wf_consequence_add(decide, plan->run, consequence);
+    wf_consequence_add(decide, plan->run, consequence);
+    return PAWL_OK;
 }
 
 /* Makes $tasks. Each name occurs once, however many items are at that task. */
@@ -79,11 +80,9 @@ static enum pawl_error task_names_make(struct decide *decide, const struct run *
     const struct token *token;
     const size_t count = run->definition->task_count;
     bool *is_current = arena_array(decide->arena, count, sizeof *is_current);
-    if (is_current == NULL)
-        return PAWL_E_NO_MEMORY;
     memset(is_current, 0, count * sizeof *is_current);
 
-    TRY(wf_migration_tokens(decide, run, &token));
+    wf_migration_tokens(decide, run, &token);
     for (; token != NULL; token = token->next)
         for (uint32_t i = 0; i < token->frame_count; i++)
             is_current[token->frames[i].task] = true;
@@ -145,7 +144,7 @@ static enum pawl_error contexts_visit(struct variables_plan *plan, context_visit
     const bool has_variables = run->row.context != 0;
     TRY(visit(plan, &run->row.context));
 
-    TRY(wf_migration_tokens(plan->decide, run, &token));
+    wf_migration_tokens(plan->decide, run, &token);
     for (; token != NULL; token = token->next)
         for (uint32_t i = 0; i < token->frame_count; i++) {
             struct task_frame *frame = &token->frames[i];
@@ -169,8 +168,6 @@ static enum pawl_error context_plan(struct variables_plan *plan, uint32_t *numbe
         return PAWL_OK;
 
     struct planned_context *context = ARENA_NEW(decide->arena, struct planned_context);
-    if (context == NULL)
-        return PAWL_E_NO_MEMORY;
     *context = (struct planned_context){
         .number = *number, .before = value_empty_map, .next = plan->contexts};
     plan->contexts = context;
@@ -219,7 +216,8 @@ enum pawl_error wf_variables_plan(struct decide *decide, struct run *run,
         .kind = CONSEQUENCE_VALUE_KEPT,
         .message = BYTES_LITERAL("the given variables are ignored, because the version has no "
                                  "'onMigrate' or the run is queued; set them separately")};
-    return wf_consequence_add(decide, run, ignored);
+    wf_consequence_add(decide, run, ignored);
+    return PAWL_OK;
 }
 
 enum pawl_error wf_plan_apply(struct variables_plan *plan)

@@ -111,8 +111,7 @@ static struct task_frame frame_for(const struct token *token, uint32_t task,
                                    owner->round_mark != 0 ? owner->round_mark : owner->undo_mark};
 }
 
-static enum pawl_error frames_rebuild(struct decide *decide, const struct definition *to,
-                                      struct token *token)
+static void frames_rebuild(struct decide *decide, const struct definition *to, struct token *token)
 {
     uint32_t chain[FRAMES_MAX], count = 0; /* the innermost task is first */
     for (uint32_t task = wf_token_top(token)->task; task != 0; task = to->tasks[task]->owner) {
@@ -121,21 +120,18 @@ static enum pawl_error frames_rebuild(struct decide *decide, const struct defini
     }
 
     struct task_frame *frames = arena_array(decide->arena, count + 1, sizeof *frames);
-    if (frames == NULL)
-        return PAWL_E_NO_MEMORY;
     frames[0] = token->frames[0];
     for (uint32_t i = 1; i <= count; i++)
         frames[i] = frame_for(token, chain[count - i], &frames[i - 1]);
 
     token->frames = frames;
     token->frame_capacity = token->frame_count = count + 1;
-    return PAWL_OK;
 }
 
 enum pawl_error wf_wrappers_change(struct decide *decide, struct run *run)
 {
     for (struct token *token = run->tokens; token != NULL; token = token->next)
-        TRY(frames_rebuild(decide, run->definition, token));
+        frames_rebuild(decide, run->definition, token);
     TRY(wf_races_start_branches(decide, run));
 
     /* Renew all keys. A key counts the renewals of the run and of the tasks around its call. A call

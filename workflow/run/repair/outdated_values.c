@@ -42,7 +42,7 @@ static enum pawl_error fields_report(struct decide *decide, struct run *run,
             .kind = CONSEQUENCE_VALUE_OUTDATED,
             .title = title,
             .message = wf_text(decide, "'%.*s' is not computed again%s", TEXT_OF(title), words)};
-        TRY(wf_consequence_add(decide, run, outdated));
+        wf_consequence_add(decide, run, outdated);
     }
     return PAWL_OK;
 }
@@ -85,7 +85,7 @@ enum pawl_error wf_outdated_values_report(struct decide *decide, struct run *run
                              ", because that version was deployed without updates for migrations");
 
     const struct token *token;
-    TRY(wf_migration_tokens(decide, run, &token));
+    wf_migration_tokens(decide, run, &token);
     for (; token != NULL; token = token->next)
         TRY(loops_report(decide, run, token, fields));
     return PAWL_OK;

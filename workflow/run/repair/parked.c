@@ -55,8 +55,6 @@ enum pawl_error wf_parked_restore(struct decide *decide, struct run *run)
     struct row *rows = arena_array(decide->arena, RESTORED_MAX + 1, sizeof *rows);
     size_t count;
     uint32_t number;
-    if (begin.data == NULL || end.data == NULL || rows == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_TIMER, begin, end, RESTORED_MAX + 1, rows, &count));
     for (size_t i = 0; i < count; i++) {
         if (i == RESTORED_MAX || decide->changes.bytes >= DECISION_BYTES_MAX / 4)

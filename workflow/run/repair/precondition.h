@@ -5,7 +5,7 @@
 
 #include "workflow/run/eval/run.h"
 
-/* Returns the visit of one token, or of the whole run if `token` is NULL. No data: no memory. */
+/* Returns the visit of one token, or of the whole run if `token` is NULL. */
 struct bytes wf_precondition_text(struct arena *arena, struct id128 run, const struct run_row *row,
                                   const struct token_row *token);
 

@@ -217,8 +217,6 @@ enum pawl_error wf_outdated_steps_find(struct decide *decide, struct run *run, s
             continue;
 
         *link = ARENA_NEW(decide->arena, struct outdated_step);
-        if (*link == NULL)
-            return PAWL_E_NO_MEMORY;
         **link = (struct outdated_step){token, arguments, NULL};
         link = &(*link)->next;
     }

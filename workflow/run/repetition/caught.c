@@ -73,8 +73,6 @@ static enum pawl_error records_load(struct decide *decide, struct run *run)
     TRY(records_read(&decide->changes, run->id, &run->row, &records));
 
     run->caught = ARENA_NEW(decide->arena, struct caught);
-    if (run->caught == NULL)
-        return PAWL_E_NO_MEMORY;
     *run->caught = (struct caught){
         .steps = records.elements, .capacity = records.count, .is_stored = records.count > 0};
     return PAWL_OK;
@@ -126,8 +124,7 @@ static enum pawl_error record_add(struct decide *decide, struct run *run, struct
     if (run->row.caught_count == UNKNOWN_LISTED_MAX)
         return PAWL_OK;
 
-    if (!ARENA_RESERVE(decide->arena, &caught->steps, &caught->capacity, run->row.caught_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(decide->arena, &caught->steps, &caught->capacity, run->row.caught_count + 1);
     caught->steps[run->row.caught_count++] = record;
     caught->is_changed = true;
     return PAWL_OK;

@@ -67,8 +67,6 @@ enum pawl_error wf_failed_write_put(struct decide *decide, const struct run *run
     TRY(wf_idempotency_key(decide->arena, run->id, step, &key));
     const struct bytes visit = visit_of(key);
     uint8_t *row = arena_array(decide->arena, VISIT_AT + visit.size, 1);
-    if (row == NULL)
-        return PAWL_E_NO_MEMORY;
 
     row[0] = wf_step_outcome(step) == OUTCOME_DONE ? OUTCOME_DONE : OUTCOME_UNKNOWN;
     be64_put(row + SUM_AT, wf_sum(0, arguments));
@@ -93,7 +91,7 @@ enum pawl_error wf_failed_write_find(struct decide *decide, const struct run *ru
     if (bytes_equal(row_visit(row), BYTES_LITERAL("0"))) /* which a step leaves out */
         return PAWL_OK;
     write_out->visit = arena_copy(decide->arena, row_visit(row));
-    return write_out->visit.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 enum pawl_error wf_failed_write_delete(struct decide *decide, const struct run *run,

@@ -180,7 +180,7 @@ enum pawl_error wf_kept_slot_take(struct decide *decide, struct run *run)
     kept.slot_key = slot->key;
     kept.slot_number = slot->number;
     slot->state = SLOT_NONE;
-    return kept.slot_type.data != nullptr ? run_put(decide, run->id, &kept) : PAWL_E_NO_MEMORY;
+    return run_put(decide, run->id, &kept);
 }
 
 enum pawl_error wf_kept_slot_return(struct decide *decide, struct run *run)

@@ -151,8 +151,6 @@ static enum pawl_error turns_scan(const struct changes *rows, struct bytes begin
                                   size_t max, struct row **rows_out, size_t *count_out)
 {
     *rows_out = arena_array(rows->arena, max, sizeof **rows_out);
-    if (*rows_out == NULL || begin.data == NULL || end.data == NULL)
-        return PAWL_E_NO_MEMORY;
     return rows->view->scan(rows->view->self, TABLE_TURN, begin, end, max, *rows_out, count_out);
 }
 
@@ -174,8 +172,6 @@ enum pawl_error wf_slots_holders(const struct changes *rows, const struct slots 
 {
     const struct run_slot slot = {.state = SLOT_HELD, .key = key != NULL ? *key : nothing};
     struct bytes prefix = run_key(rows->arena, slots->type, &slot, NULL);
-    if (prefix.data == NULL)
-        return PAWL_E_NO_MEMORY;
 
     prefix.size -= key == NULL;
     return runs_scan(rows, prefix, key_end(rows->arena, prefix), max, runs_out, count_out);

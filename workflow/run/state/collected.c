@@ -223,8 +223,6 @@ enum pawl_error wf_collected_merge(struct decide *decide, struct run *run, uint3
     const size_t begin = out->size;
     struct collected collected;
     struct bytes output;
-    if (ordered.results == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(collected_get(decide, run, number, &collected));
     TRY(chunks_place(decide, run, collected.chunks, &ordered));
     TRY(entries_place(collected.entries, &ordered));

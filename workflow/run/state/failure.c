@@ -80,19 +80,15 @@ static bool has_begun(const struct token *token)
     return token->move.kind != MOVE_ENTER || wf_token_top(token)->task != token->move.task;
 }
 
-static enum pawl_error frames_keep(struct decide *decide, const struct token *token,
-                                   struct list *frames_out)
+static void frames_keep(struct decide *decide, const struct token *token, struct list *frames_out)
 {
     const size_t count = token->frame_count - !has_begun(token);
     struct task_frame *frames = arena_room(decide->arena, count * sizeof *frames);
-    if (frames == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < count; i++) {
         frames[i] = token->frames[i];
         frames[i].timeout_timer = frames[i].attempt_timer = 0;
     }
     *frames_out = (struct list){frames, count};
-    return PAWL_OK;
 }
 
 enum pawl_error wf_failure_note(struct decide *decide, struct run *run, const struct token *token)
@@ -101,13 +97,11 @@ enum pawl_error wf_failure_note(struct decide *decide, struct run *run, const st
     for (const struct token *each = run->tokens; each != NULL; each = each->next)
         count++;
     struct token_row *places = arena_room(decide->arena, count * sizeof *places);
-    if (places == NULL)
-        return PAWL_E_NO_MEMORY;
     run->failed = (struct list){places, count};
     for (const struct token *each = run->tokens; each != NULL; each = each->next, places++) {
         place_keep(decide, each, each == token, places);
         places->has_failed_item = each == token && wf_item_depth(run, token) != 0;
-        TRY(frames_keep(decide, each, &places->frames));
+        frames_keep(decide, each, &places->frames);
     }
     return PAWL_OK;
 }

@@ -110,8 +110,6 @@ static enum pawl_error names_read(struct arena *arena, struct bytes arguments, c
                          NAMES_MAX);
     struct node_elements elements = node_elements_of(list);
     struct bytes *names = arena_array(arena, elements.left + 1, sizeof *names);
-    if (names == NULL)
-        return PAWL_E_NO_MEMORY;
     for (*names_out = (struct list){names, 0}; node_element_next(&elements, &element);) {
         if (value_kind_of(element) == VALUE_NULL)
             return diag_fail(diag, PAWL_E_INVALID, "'%s' contains null instead of a name", key);
@@ -272,8 +270,6 @@ static enum pawl_error subjects_exclude(struct decide *decide, const struct run 
     const struct bytes *names = task->except.elements;
     struct bytes *subjects = arena_array(decide->arena, task->except.count + 1, sizeof *subjects);
     struct list *found = &task->except_subjects;
-    if (subjects == NULL)
-        return PAWL_E_NO_MEMORY;
     *found = (struct list){subjects, 0};
     if (run->row.starter_subject.size > 0 && excludes_name(task, run->row.started_by))
         subjects[found->count++] = run->row.starter_subject;
@@ -298,8 +294,7 @@ enum pawl_error wf_human_open(struct decide *decide, struct run *run, const stru
         TRY(wf_value_get(decide, run, step->arguments_value, &arguments));
     /* The call has checked them, unless a correction of an earlier version has replaced them. Then
      * only an administrator is a candidate. */
-    if (wf_human_arguments_read(decide->arena, arguments, &task, NULL) == PAWL_E_NO_MEMORY)
-        return PAWL_E_NO_MEMORY;
+    (void)!wf_human_arguments_read(decide->arena, arguments, &task, NULL);
     task.number = ++run->row.timer_last;
     task.opened_us = decide->context->now_us;
     task.due_us = step->deadline_us;
@@ -319,8 +314,8 @@ enum pawl_error wf_human_open(struct decide *decide, struct run *run, const stru
     if (run->reliving != NULL)
         return PAWL_OK;
     TRY(subjects_exclude(decide, run, &task));
-    step->human = codec_encode_in(decide->arena, &schema_human_task, &task);
-    return step->human.data != NULL ? rows_change(decide, run, step, true) : PAWL_E_NO_MEMORY;
+    step->human = wf_encode(decide, &schema_human_task, &task);
+    return rows_change(decide, run, step, true);
 }
 
 enum pawl_error wf_human_close(struct decide *decide, const struct run *run, struct step_row *step)
@@ -341,8 +336,8 @@ enum pawl_error wf_human_reschedule(struct decide *decide, const struct run *run
     TRY(rows_change(decide, run, step, false));
 
     task.due_us = step->deadline_us;
-    step->human = codec_encode_in(decide->arena, &schema_human_task, &task);
-    return step->human.data != NULL ? rows_change(decide, run, step, true) : PAWL_E_NO_MEMORY;
+    step->human = wf_encode(decide, &schema_human_task, &task);
+    return rows_change(decide, run, step, true);
 }
 
 enum pawl_error wf_human_output(struct decide *decide, struct bytes value, struct bytes by,
@@ -394,8 +389,6 @@ static enum pawl_error names_change(struct decide *decide, struct list *list, st
     struct bytes *names = arena_array(decide->arena, NAMES_MAX + NAMES_MAX, sizeof *names);
     struct list after = {names, 0};
     assert(list->count <= NAMES_MAX);
-    if (names == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < list->count; i++)
         if (!bytes_equal(before[i], removed))
             names[after.count++] = before[i];
@@ -450,6 +443,6 @@ enum pawl_error wf_human_reassign(struct decide *decide, const struct run *run,
         TRY(deputy_check(decide, task, ((const struct bytes *)asked->users.elements)[i]));
     TRY(rows_change(decide, run, step, false));
     task->is_reassigned = true;
-    step->human = codec_encode_in(decide->arena, &schema_human_task, task);
-    return step->human.data != NULL ? rows_change(decide, run, step, true) : PAWL_E_NO_MEMORY;
+    step->human = wf_encode(decide, &schema_human_task, task);
+    return rows_change(decide, run, step, true);
 }

@@ -1,21 +1,21 @@
 #include "workflow/run/state/listening.h"
 
+#include "workflow/run/decision/decision.h"
+
 enum pawl_error wf_listening_get(struct decide *decide, const struct task_frame *frame,
                                  struct listening *listening_out)
 {
     *listening_out = (struct listening){.number = 0};
     if (frame->listening.size == 0)
         return PAWL_OK;
-    const enum pawl_error error =
-        codec_decode(&schema_listening, frame->listening, decide->arena, listening_out, NULL);
-    return error == PAWL_OK || error == PAWL_E_NO_MEMORY ? error : PAWL_E_CORRUPT;
+    return wf_decode(decide, &schema_listening, frame->listening, listening_out);
 }
 
 enum pawl_error wf_listening_keep(struct decide *decide, struct task_frame *frame,
                                   const struct listening *listening)
 {
-    frame->listening = codec_encode_in(decide->arena, &schema_listening, listening);
-    return frame->listening.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    frame->listening = wf_encode(decide, &schema_listening, listening);
+    return PAWL_OK;
 }
 
 struct event_number wf_listening_reach(const struct listening *listening)

@@ -153,8 +153,6 @@ enum pawl_error wf_names_carry(struct decide *decide, struct run *run,
     struct task_name *before = arena_array(decide->arena, from->task_count, sizeof *before);
     struct task_name *names = arena_array(decide->arena, to->task_count, sizeof *names);
     struct bytes value;
-    if (before == NULL || names == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(names_read(decide, run, from, before));
     for (uint32_t i = 1; i < to->task_count; i++)
         if (to->tasks[i]->call_type.size > 0 && back[i] != 0 && !WF_MUTANT(NAMES_LOST))

@@ -48,16 +48,15 @@ static enum pawl_error message_get(struct decide *decide, struct run *run, uint3
         return PAWL_OK;
     TRY(wf_value_recall(decide, run, number, &value));
     decide->fuel_spent += value.size / 16;
-    const enum pawl_error error = codec_decode(schema, value, decide->arena, message_out, NULL);
-    return error == PAWL_OK || error == PAWL_E_NO_MEMORY ? error : PAWL_E_CORRUPT;
+    return wf_decode(decide, schema, value, message_out);
 }
 
 static enum pawl_error message_put(struct decide *decide, struct run *run,
                                    const struct schema *schema, const void *message,
                                    uint32_t *number_out)
 {
-    const struct bytes value = codec_encode_in(decide->arena, schema, message);
-    return value.data != NULL ? wf_value_add(decide, run, value, number_out) : PAWL_E_NO_MEMORY;
+    const struct bytes value = wf_encode(decide, schema, message);
+    return wf_value_add(decide, run, value, number_out);
 }
 
 static enum pawl_error chunk_put(struct decide *decide, struct run *run, const struct chunk *chunk,
@@ -68,17 +67,14 @@ static enum pawl_error chunk_put(struct decide *decide, struct run *run, const s
     return PAWL_OK;
 }
 
-static enum pawl_error list_append(struct decide *decide, struct list *list, struct list more,
-                                   size_t element_bytes)
+static void list_append(struct decide *decide, struct list *list, struct list more,
+                        size_t element_bytes)
 {
     uint8_t *all = arena_array(decide->arena, list->count + more.count, element_bytes);
-    if (all == NULL)
-        return PAWL_E_NO_MEMORY;
     if (list->count > 0)
         memcpy(all, list->elements, list->count * element_bytes);
     memcpy(all + list->count * element_bytes, more.elements, more.count * element_bytes);
     *list = (struct list){all, list->count + more.count};
-    return PAWL_OK;
 }
 
 enum pawl_error wf_renewals_restore(struct decide *decide, struct run *run,
@@ -99,7 +95,7 @@ enum pawl_error wf_renewals_restore(struct decide *decide, struct run *run,
         TRY(message_get(decide, run, listed[i].number, &schema_chunk, &chunk));
         if (chunk.scopes.count == 0)
             return PAWL_E_CORRUPT;
-        TRY(list_append(decide, &run->row.undo_scopes, chunk.scopes, sizeof(struct undo_scope)));
+        list_append(decide, &run->row.undo_scopes, chunk.scopes, sizeof(struct undo_scope));
     }
     if (kept == archive.chunks.count)
         return PAWL_OK;
@@ -132,7 +128,7 @@ static enum pawl_error chunk_add(struct decide *decide, struct run *run, const s
     }
     TRY(message_get(decide, run, run->row.archive, &schema_archive, &archive));
     TRY(chunk_put(decide, run, chunk, &listed.number));
-    TRY(list_append(decide, &archive.chunks, (struct list){&listed, 1}, sizeof listed));
+    list_append(decide, &archive.chunks, (struct list){&listed, 1}, sizeof listed);
     return message_put(decide, run, &schema_archive, &archive, &run->row.archive);
 }
 
@@ -146,8 +142,6 @@ enum pawl_error wf_renewals_archive(struct decide *decide, struct run *run, cons
         return PAWL_OK;
     struct undo_scope *kept = arena_room(decide->arena, count * sizeof *kept);
     struct undo_scope *idle = arena_room(decide->arena, count * sizeof *idle);
-    if (kept == NULL || idle == NULL)
-        return PAWL_E_NO_MEMORY;
     for (const struct undo_scope *scope = scopes; scope < scopes + count; scope++) {
         if (scope->item.size > 0)
             TRY(wf_undos_merge(decide, run, (struct undo_filter){.item = scope->item}));

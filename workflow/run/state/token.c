@@ -35,13 +35,11 @@ enum pawl_error wf_token_wait_until(struct decide *decide, struct run *run, stru
     return wf_timer_set(decide, run, kind, due_us, &token->row.timer);
 }
 
-enum pawl_error wf_token_split(struct decide *decide, struct token *token, struct token **other_out)
+void wf_token_split(struct decide *decide, struct token *token, struct token **other_out)
 {
     const size_t bytes = token->frame_count * sizeof *token->frames;
     struct token *other = ARENA_NEW(decide->arena, struct token);
     struct task_frame *frames = arena_room(decide->arena, bytes);
-    if (other == NULL || frames == NULL)
-        return PAWL_E_NO_MEMORY;
     memcpy(frames, token->frames, bytes);
     *other = (struct token){.row.request = token->row.request,
 
@@ -52,7 +50,6 @@ enum pawl_error wf_token_split(struct decide *decide, struct token *token, struc
     wf_token_inherit_drain(other, token);
     token->next = other;
     *other_out = other;
-    return PAWL_OK;
 }
 
 enum pawl_error wf_frame_push(struct decide *decide, const struct run *run, struct token *token,
@@ -60,9 +57,7 @@ enum pawl_error wf_frame_push(struct decide *decide, const struct run *run, stru
 {
     assert(token->frame_count < FRAMES_MAX);
     WF_PLANTED("task", run->definition->tasks[task]->name);
-    if (!ARENA_RESERVE(decide->arena, &token->frames, &token->frame_capacity,
-                       token->frame_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(decide->arena, &token->frames, &token->frame_capacity, token->frame_count + 1);
     token->frames[token->frame_count++] = (struct task_frame){.task = task,
                                                               .raw_input = value,
                                                               .input = value,

@@ -86,8 +86,7 @@ MUST_USE enum pawl_error wf_token_wait_until(struct decide *decide, struct run *
                                              struct token *token, enum timer_kind kind,
                                              uint64_t due_us);
 /* Another token where this one is, behind it in the run. */
-MUST_USE enum pawl_error wf_token_split(struct decide *decide, struct token *token,
-                                        struct token **other_out);
+void wf_token_split(struct decide *decide, struct token *token, struct token **other_out);
 /* A task begins with a value. */
 MUST_USE enum pawl_error wf_frame_push(struct decide *decide, const struct run *run,
                                        struct token *token, uint32_t task, uint32_t value);

@@ -23,16 +23,13 @@ static inline struct slot slot_of(const struct live_value *live)
                          .is_patch = live->is_patch};
 }
 
-enum pawl_error wf_values_open(struct decide *decide, struct run *run)
+void wf_values_open(struct decide *decide, struct run *run)
 {
     const struct live_value *live = run->row.values.elements;
     run->slot_count = run->slot_capacity = run->row.values.count;
     run->slots = arena_room(decide->arena, run->slot_count * sizeof *run->slots);
-    if (run->slots == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < run->slot_count; i++)
         run->slots[i] = slot_of(&live[i]);
-    return PAWL_OK;
 }
 
 static enum pawl_error slot_fill(struct decide *decide, struct run *run, struct slot *slot)
@@ -136,8 +133,7 @@ enum pawl_error wf_value_element(struct decide *decide, struct run *run, uint32_
 enum pawl_error wf_value_add(struct decide *decide, struct run *run, struct bytes value,
                              uint32_t *number_out)
 {
-    if (!ARENA_RESERVE(decide->arena, &run->slots, &run->slot_capacity, run->slot_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(decide->arena, &run->slots, &run->slot_capacity, run->slot_count + 1);
     *number_out = ++run->row.value_last;
     run->slots[run->slot_count++] = (struct slot){.number = *number_out, .value = value};
     return PAWL_OK;
@@ -267,18 +263,17 @@ static void values_mark(const struct run *run)
         token_mark(run, &failed[i], failed[i].frames, marked);
 }
 
-enum pawl_error wf_header_values_mark(struct decide *decide, const struct run_row *header,
-                                      const struct slot **slots_out)
+void wf_header_values_mark(struct decide *decide, const struct run_row *header,
+                           const struct slot **slots_out)
 {
     struct run run = {.row = *header};
-    TRY(wf_values_open(decide, &run));
+    wf_values_open(decide, &run);
     values_mark(&run);
 
     const struct token_row *tokens = header->tokens.elements;
     for (size_t i = 0; i < header->tokens.count; i++)
         token_mark(&run, &tokens[i], tokens[i].frames, (struct list){NULL, 0});
     *slots_out = run.slots;
-    return PAWL_OK;
 }
 
 enum pawl_error wf_values_page_in(struct decide *decide, struct run *run, struct list own,
@@ -293,8 +288,7 @@ enum pawl_error wf_values_page_in(struct decide *decide, struct run *run, struct
 
     const struct live_value *live = own.elements;
     for (size_t i = 0; i < own.count; i++) {
-        if (!ARENA_RESERVE(decide->arena, &run->slots, &run->slot_capacity, run->slot_count + 1))
-            return PAWL_E_NO_MEMORY;
+        ARENA_RESERVE(decide->arena, &run->slots, &run->slot_capacity, run->slot_count + 1);
 
         size_t at = run->slot_count++;
         for (; at > 0 && run->slots[at - 1].number > live[i].number; at--)
@@ -328,8 +322,6 @@ static enum pawl_error value_store(struct decide *decide, struct run *run, struc
                                    struct bytes value)
 {
     struct bytes copy = arena_copy(decide->arena, value);
-    if (copy.data == NULL)
-        return PAWL_E_NO_MEMORY;
     run->row.stored_bytes += value.size;
     return changes_put_new(&decide->changes, TABLE_VALUE, key, copy);
 }
@@ -366,8 +358,6 @@ enum pawl_error wf_values_finish(struct decide *decide, struct run *run)
     if (may_share(run))
         TRY(wf_values_share(decide, run));
     struct live_value *live = arena_room(decide->arena, run->slot_count * sizeof *live);
-    if (live == NULL)
-        return PAWL_E_NO_MEMORY;
     size_t kept = 0;
     for (size_t i = 0; i < run->slot_count; i++) {
         struct slot *slot = &run->slots[i];

@@ -52,10 +52,10 @@ uint32_t wf_value_lasting(const struct run *run, struct bytes value);
 
 /* What the header of a run that is loaded knows of its values; their bytes come when they are asked
  * for. */
-MUST_USE enum pawl_error wf_values_open(struct decide *decide, struct run *run);
+void wf_values_open(struct decide *decide, struct run *run);
 /* Returns a slot for each value of a header. `is_named` is set if the header refers to it. */
-MUST_USE enum pawl_error wf_header_values_mark(struct decide *decide, const struct run_row *header,
-                                               const struct slot **slots_out);
+void wf_header_values_mark(struct decide *decide, const struct run_row *header,
+                           const struct slot **slots_out);
 /* Takes over the two lists of values of a struct paged_operation. */
 MUST_USE enum pawl_error wf_values_page_in(struct decide *decide, struct run *run, struct list own,
                                            struct list pinned);

@@ -140,14 +140,12 @@ enum pawl_error wf_visit_renew(struct decide *decide, struct run *run, uint32_t 
     const struct list *scopes = &run->row.undo_scopes;
     struct undo_scope *counted = arena_array(decide->arena, scopes->count + 1, sizeof *counted);
     size_t at = 0;
-    if (counted == NULL)
-        return PAWL_E_NO_MEMORY;
     if (scopes->count > 0)
         memcpy(counted, scopes->elements, scopes->count * sizeof *counted);
     while (at < scopes->count && (counted[at].task != task || !bytes_equal(counted[at].item, item)))
         at++;
-    if (item.size > 0 && (counted[at].item = arena_copy(decide->arena, item)).data == NULL)
-        return PAWL_E_NO_MEMORY;
+    if (item.size > 0)
+        counted[at].item = arena_copy(decide->arena, item);
     counted[at].task = task;
     counted[at].rounds++;
     run->row.undo_scopes =
@@ -212,7 +210,7 @@ enum pawl_error wf_visit(struct decide *decide, const struct run *run, const str
             "too many nested loops to name a step; their counters may have %d characters",
             VISIT_BYTES_MAX - 1);
     *visit_out = text_take(&text, decide->arena);
-    return visit_out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+    return PAWL_OK;
 }
 
 enum pawl_error wf_visit_around(struct decide *decide, const struct run *run,

@@ -45,8 +45,6 @@ static enum pawl_error list_load(struct decide *decide, struct run *run)
         TRY(changes_get_row(&decide->changes, TABLE_ATTEMPT,
                             key_run_number(decide->arena, run->id, 0), &schema_unknown_row, &row));
     run->unknowns = ARENA_NEW(decide->arena, struct unknowns);
-    if (run->unknowns == NULL)
-        return PAWL_E_NO_MEMORY;
     *run->unknowns = (struct unknowns){.steps = row.steps.elements,
                                        .count = row.steps.count,
                                        .capacity = row.steps.count,
@@ -82,8 +80,7 @@ static enum pawl_error list_append(struct decide *decide, struct run *run,
     if (list->count == UNKNOWN_LISTED_MAX)
         return PAWL_OK;
 
-    if (!ARENA_RESERVE(decide->arena, &list->steps, &list->capacity, list->count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(decide->arena, &list->steps, &list->capacity, list->count + 1);
     list->steps[list->count++] = *step;
     list->is_changed = true;
     return PAWL_OK;
@@ -254,8 +251,8 @@ enum pawl_error wf_unknown_doubt_find(struct decide *decide, struct run *run, ui
 }
 
 /* A report names its step only by number, and a retry can give the key to another number. */
-enum pawl_error wf_unknown_attempt_note(struct decide *decide, struct run *run,
-                                        struct unknown_step *entry, uint32_t number)
+void wf_unknown_attempt_note(struct decide *decide, struct run *run, struct unknown_step *entry,
+                             uint32_t number)
 {
     /* A late report of no effect says nothing about this further attempt. */
     if (entry->late.effect == EFFECT_NONE) {
@@ -263,12 +260,10 @@ enum pawl_error wf_unknown_attempt_note(struct decide *decide, struct run *run,
         run->unknowns->is_changed = true;
     }
     if (number == 0 || wf_unknown_has_number(entry, number))
-        return PAWL_OK;
+        return;
 
     const uint32_t *earlier = entry->numbers.elements;
     uint32_t *numbers = arena_array(decide->arena, NUMBERS_KEPT_MAX, sizeof *numbers);
-    if (numbers == NULL)
-        return PAWL_E_NO_MEMORY;
 
     size_t count = 0;
     numbers[count++] = number;
@@ -276,7 +271,6 @@ enum pawl_error wf_unknown_attempt_note(struct decide *decide, struct run *run,
         numbers[count++] = earlier[i];
     entry->numbers = (struct list){numbers, count};
     run->unknowns->is_changed = true;
-    return PAWL_OK;
 }
 
 void wf_unknown_report_set(struct run *run, struct unknown_step *entry, struct late_report late)

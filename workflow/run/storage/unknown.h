@@ -28,8 +28,8 @@ MUST_USE enum pawl_error wf_unknown_unhandle(struct decide *decide, struct run *
 MUST_USE enum pawl_error wf_unknown_find(struct decide *decide, struct run *run, struct bytes key,
                                          struct unknown_step **entry_out);
 /* Notes that the step with this number has made a further attempt under the entry's key. */
-MUST_USE enum pawl_error wf_unknown_attempt_note(struct decide *decide, struct run *run,
-                                                 struct unknown_step *entry, uint32_t number);
+void wf_unknown_attempt_note(struct decide *decide, struct run *run, struct unknown_step *entry,
+                             uint32_t number);
 void wf_unknown_report_set(struct run *run, struct unknown_step *entry, struct late_report late);
 /* Records that the function has ruled out the entry's effect, or has dealt with the doubt. */
 void wf_unknown_settle(struct run *run, struct unknown_step *entry, enum step_effect effect);

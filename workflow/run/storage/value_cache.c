@@ -91,8 +91,7 @@ enum pawl_error value_cache_fill(struct decide *decide, const struct run *run, s
      * decision that loads a run twice therefore gets the memo only once. */
     if (value->memo != NULL && !(slot->is_patch && memo_is_active(&cache->memos, value->memo))) {
         assert(value->memo->value.size == slot->value.size);
-        if (arena_room(decide->arena, value->arena_bytes) == NULL)
-            return PAWL_E_NO_MEMORY;
+        (void)arena_room(decide->arena, value->arena_bytes);
         slot->value = memo_activate(&cache->memos, value->memo);
         return PAWL_OK;
     }
@@ -123,14 +122,12 @@ static struct cached_value *owner_find(struct value_cache *cache, struct bytes b
     return NULL;
 }
 
-enum pawl_error value_cache_workflow(struct decide *decide, struct bytes head, struct bytes input,
-                                     struct bytes tail, struct bytes *workflow_out)
+void value_cache_workflow(struct decide *decide, struct bytes head, struct bytes input,
+                          struct bytes tail, struct bytes *workflow_out)
 {
     struct value_cache *cache = decide->values;
     const size_t tail_at = head.size + input.size, size = tail_at + tail.size;
     uint8_t *joined = arena_room(decide->arena, size);
-    if (joined == NULL)
-        return PAWL_E_NO_MEMORY;
 
     struct cached_value *value = owner_find(cache, input);
     struct memo *memo = value != NULL ? value->workflow : NULL;
@@ -141,7 +138,7 @@ enum pawl_error value_cache_workflow(struct decide *decide, struct bytes head, s
         memcmp(memo->value.data, head.data, head.size) == 0 &&
         memcmp(memo->value.data + tail_at, tail.data, tail.size) == 0) {
         *workflow_out = memo_activate(&cache->memos, memo);
-        return PAWL_OK;
+        return;
     }
 
     memcpy(joined, head.data, head.size);
@@ -151,11 +148,10 @@ enum pawl_error value_cache_workflow(struct decide *decide, struct bytes head, s
         cache->memos.read_bytes += size;
     *workflow_out = bytes_of(joined, size);
     if (value == NULL || is_in_use)
-        return PAWL_OK;
+        return;
 
     memo_free(&cache->memos, memo);
     value->workflow = memo_new(&cache->memos, *workflow_out);
     if (value->workflow != NULL)
         *workflow_out = memo_activate(&cache->memos, value->workflow);
-    return PAWL_OK;
 }

@@ -52,8 +52,7 @@ void value_cache_clear(struct value_cache *cache);
 MUST_USE enum pawl_error value_cache_fill(struct decide *decide, const struct run *run,
                                           struct slot *slot);
 /* Returns `$workflow`, which is the concatenation of the three parts. */
-MUST_USE enum pawl_error value_cache_workflow(struct decide *decide, struct bytes head,
-                                              struct bytes input, struct bytes tail,
-                                              struct bytes *workflow_out);
+void value_cache_workflow(struct decide *decide, struct bytes head, struct bytes input,
+                          struct bytes tail, struct bytes *workflow_out);
 
 #endif

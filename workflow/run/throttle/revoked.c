@@ -42,8 +42,6 @@ enum pawl_error wf_revoked_keep(struct decide *decide, struct run *run, struct s
 
     const struct timer_row timer = {.kind = TIMER_REVOKED,
                                     .row = key_handout(decide->arena, step->session, &step->fence)};
-    if (timer.row.data == nullptr)
-        return PAWL_E_NO_MEMORY;
     TRY(wf_timer_row_put(decide, row.due_us, run->id, row.timer, &timer));
     TRY(changes_put_row(&decide->changes, TABLE_TURN,
                         kept_key(decide->arena, KEPT_BY_STEP, timer.row), &schema_revoked_row, &row,

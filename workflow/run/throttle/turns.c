@@ -30,8 +30,6 @@ static enum pawl_error turns_scan(struct decide *decide, const struct queues *qu
     const struct bytes none = {NULL, 0};
     const struct bytes begin = key_turn(decide->arena, queues->type, (uint8_t)place, from, none);
     const struct bytes until = key_turn(decide->arena, queues->type, (uint8_t)end_place, end, none);
-    if (begin.data == NULL || until.data == NULL)
-        return PAWL_E_NO_MEMORY;
     return view->scan(view->self, TABLE_TURN, begin, until, max, rows_out, count_out);
 }
 
@@ -80,8 +78,6 @@ enum pawl_error wf_turns_load(struct decide *decide, struct queues *queues, size
     struct turns turns = {.queues = queues, .whole = queues->whole};
     struct row *rows = arena_array(decide->arena, room + WOKEN_MAX, sizeof *rows);
     size_t served = 0, woken = 0;
-    if (rows == NULL)
-        return PAWL_E_NO_MEMORY;
     enum pawl_error first =
         turns_scan(decide, queues, LANE_TURN, 0, LANE_LATER, 0, room, rows, &served);
     enum pawl_error error =
@@ -93,8 +89,6 @@ enum pawl_error wf_turns_load(struct decide *decide, struct queues *queues, size
     turns.are_more = served == room || woken == WOKEN_MAX;
     turns.lane_count = 1 + served + woken; /* the first is the one without a key */
     turns.lanes = arena_array(decide->arena, turns.lane_count, sizeof *turns.lanes);
-    if (turns.lanes == NULL)
-        return PAWL_E_NO_MEMORY;
     const size_t each = room / turns.lane_count + 2; /* one more tells whether it is the last */
     for (size_t i = 0; i < turns.lane_count; i++) {
         turns.lanes[i] = (struct turn){.next = 0};
@@ -229,8 +223,6 @@ enum pawl_error wf_turns_review(struct decide *decide, struct queues *queues, bo
     const struct bytes begin = key_turn(decide->arena, queues->type, LANE_LATER, 0, none);
     const struct bytes end = key_turn(decide->arena, queues->type, LANE_SHUT + 1, 0, none);
     size_t count;
-    if (rows == NULL || begin.data == NULL || end.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_TURN, limit->reviewed.size > 0 ? limit->reviewed : begin, end,
                    REVIEWED_MAX, rows, &count));
     for (size_t i = 0; i < count; i++) {

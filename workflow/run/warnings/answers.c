@@ -30,8 +30,6 @@ static enum pawl_error row_get(struct decide *decide, struct bytes version_key,
 {
     static const char prefix[] = "accepted/";
     const size_t begin = decide->scratch->size;
-    if (version_key.data == NULL)
-        return PAWL_E_NO_MEMORY;
     buffer_append(decide->scratch, prefix, strlen(prefix));
     buffer_append(decide->scratch, version_key.data, version_key.size);
     TRY(wf_scratch_take(decide, begin, key_out));

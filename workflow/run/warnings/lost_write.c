@@ -56,8 +56,7 @@ static enum pawl_error writes_find(struct writes *writes, struct bytes before, s
 
     /* The merge lays a map over a map, so only its members are written. */
     if (!is_map(before) || !is_map(now.value)) {
-        if (!ARENA_RESERVE(writes->arena, &writes->at, &writes->capacity, writes->count + 1))
-            return PAWL_E_NO_MEMORY;
+        ARENA_RESERVE(writes->arena, &writes->at, &writes->capacity, writes->count + 1);
         writes->at[writes->count++] = now;
     }
     if (!is_map(now.value))

@@ -19,8 +19,6 @@ static enum pawl_error warning_queue(struct decide *decide, struct run *run,
                                      const struct task *task, struct bytes line)
 {
     struct run_warning *warning = ARENA_NEW(decide->arena, struct run_warning);
-    if (warning == NULL || line.data == NULL)
-        return PAWL_E_NO_MEMORY;
     *warning = (struct run_warning){.task = task, .line = line, .event_count = run->event_count};
 
     struct run_warning **end = &run->warnings;
@@ -64,8 +62,6 @@ enum pawl_error wf_warning_claim(struct decide *decide, struct run *run, const s
                                  bool *is_due_out)
 {
     *is_due_out = false;
-    if (text.data == NULL)
-        return PAWL_E_NO_MEMORY;
     if (task_accepts(run->definition, task, acceptance))
         return PAWL_OK;
     return text_claim(decide, run, task->pointer, text, is_due_out);
@@ -123,8 +119,6 @@ static struct journal_event *carrier_find(const struct run *run, const struct ru
 static enum pawl_error line_add(struct decide *decide, struct bytes *lines, struct bytes line)
 {
     const struct bytes before = *lines;
-    if (line.data == NULL)
-        return PAWL_E_NO_MEMORY;
     /* A replay has copied the recorded warnings of a report, including this one. */
     if (before.size > 0 && memmem(before.data, before.size, line.data, line.size) != NULL)
         return PAWL_OK;

@@ -77,8 +77,6 @@ static enum pawl_error judge(struct decide *decide, const struct run *run,
         return PAWL_OK;
 
     struct doubt *stopping = ARENA_NEW(decide->arena, struct doubt);
-    if (stopping == NULL)
-        return PAWL_E_NO_MEMORY;
     *stopping = *doubt;
     decide->doubt = stopping;
     return PAWL_E_DOUBT;

@@ -71,13 +71,12 @@ static bool is_filled_ahead(const struct record_check *check, struct bytes key)
     return false;
 }
 
-static enum pawl_error field_report(const struct record_check *check, struct bytes field,
-                                    size_t depth)
+static void field_report(const struct record_check *check, struct bytes field, size_t depth)
 {
     const bool is_later = value_map_is_true(field, BYTES_LITERAL("later"));
     if (!is_empty_at(check->record, check->path, depth) ||
         (is_later && is_filled_ahead(check, check->path[depth])))
-        return PAWL_OK;
+        return;
 
     const struct bytes title = utf8_cut(value_map_string(field, BYTES_LITERAL("label")), 120);
     const struct consequence missing = {
@@ -86,7 +85,7 @@ static enum pawl_error field_report(const struct record_check *check, struct byt
         .message =
             wf_text(check->decide, "'%.*s' is required, but people and services get it empty",
                     TEXT_OF(title))};
-    return wf_consequence_add(check->decide, check->run, missing);
+    wf_consequence_add(check->decide, check->run, missing);
 }
 
 static enum pawl_error fields_report(struct record_check *check, struct bytes old_fields,
@@ -97,7 +96,7 @@ static enum pawl_error fields_report(struct record_check *check, struct bytes ol
         const struct bytes old = design_field_find(old_fields, value_member(field, "key"));
         check->path[depth] = value_map_string(field, BYTES_LITERAL("key"));
         if (is_required(field) && !is_required(old))
-            TRY(field_report(check, field, depth));
+            field_report(check, field, depth);
         TRY(fields_report(check, value_member(old, "columns"), value_member(field, "columns"),
                           depth + 1));
     }

@@ -173,9 +173,8 @@ static enum pawl_error token_seed(struct run_check *check, const struct token *t
         return PAWL_OK;
     uint32_t value;
     const struct position position = position_of(check->run, token, &value);
-    if (!ARENA_RESERVE(check->decide->arena, &check->positions, &check->position_capacity,
-                       check->position_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(check->decide->arena, &check->positions, &check->position_capacity,
+                  check->position_count + 1);
     check->positions[check->position_count++] = position;
     if (position.stage == STAGE_OPEN)
         return PAWL_OK;
@@ -207,7 +206,7 @@ static enum pawl_error tokens_check(struct run_check *check)
     check->data.shapes.work_max = WORK_MAX;
     TRY(shape_get(check, check->run->row.input, &shape_null, &input));
     data_flow_clear(check->data.resumed, input);
-    TRY(wf_migration_tokens(check->decide, check->run, &token));
+    wf_migration_tokens(check->decide, check->run, &token);
     for (; token != NULL; previous = token, token = token->next) {
         if (token->row.undoing.is_for_cancel || token->row.undoing.is_for_fault)
             return PAWL_OK; /* no further task starts */
@@ -284,7 +283,7 @@ static enum pawl_error approvals_report(struct run_check *check, const struct co
 {
     const struct definition *to = check->run->definition;
     const struct token *token;
-    TRY(wf_migration_tokens(check->decide, check->run, &token));
+    wf_migration_tokens(check->decide, check->run, &token);
     for (; token != NULL && tasks->is_by_block; token = token->next) {
         const struct position position = position_of(check->run, token, &(uint32_t){0});
         const struct task *task = to->tasks[position.task], *owner = to->tasks[task->owner];
@@ -375,7 +374,7 @@ static enum pawl_error inputs_report(struct run_check *check, const struct count
         const struct consequence consequence = {CONSEQUENCE_INPUT_CHANGED, each->reader,
                                                 .message = each->message};
         if (wf_is_preview(check->decide))
-            TRY(wf_consequence_add(check->decide, check->run, consequence));
+            wf_consequence_add(check->decide, check->run, consequence);
     }
     return PAWL_OK;
 }

@@ -203,7 +203,7 @@ enum pawl_error skipped_approvals_report(struct decide *decide, struct run *run,
             .title = title,
             .message = wf_text(decide, "'%.*s' is a new approval, but the run has passed its place",
                                TEXT_OF(title))};
-        TRY(wf_consequence_add(decide, run, skipped));
+        wf_consequence_add(decide, run, skipped);
     }
     return PAWL_OK;
 }

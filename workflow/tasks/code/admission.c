@@ -169,7 +169,7 @@ static enum pawl_error queued_open(struct decide *decide, struct run *run, enum 
         if (command.operation.id == 0)
             break;
 
-        TRY(code_operation_insert(decide, run, &command.operation, &operation));
+        code_operation_insert(decide, run, &command.operation, &operation);
         operation->has_argument_row =
             limits[kind].ending_writes > 0 && command.value.size > VALUE_REPEATED_BYTES_MAX;
         tally_add(&tally, run, operation);
@@ -333,7 +333,7 @@ static enum pawl_error stop_add(struct decide *decide, struct run *run,
     const bool waits = !stop.has_stopped && tally_of(run).open[QUEUE_NONE] < UNQUEUED_MAX;
 
     TRY(code_operation_cancel(decide, run, command->stopped_id));
-    TRY(code_operation_insert(decide, run, &stop, &operation));
+    code_operation_insert(decide, run, &stop, &operation);
     if (waits)
         return code_lane_open(decide, run, operation, value_null);
 
@@ -375,7 +375,7 @@ enum pawl_error code_operation_add(struct decide *decide, struct run *run,
                                 "and children; await some first, or use child workflows",
                                 UNQUEUED_MAX);
 
-    TRY(code_operation_insert(decide, run, &command->operation, &operation));
+    code_operation_insert(decide, run, &command->operation, &operation);
     if (operation->task != CODE_COMPENSATE)
         return code_lane_open(decide, run, operation, command->value);
     operation->state = OPERATION_DEFERRED;

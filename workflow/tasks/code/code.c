@@ -287,7 +287,7 @@ static enum pawl_error children_compensate(struct decide *decide, struct run *ru
     const struct code_operation compensate = {
         .id = ++code->operation_last, .task = CODE_COMPENSATE, .name = BYTES_LITERAL("continue")};
     struct code_operation *operation;
-    TRY(code_operation_insert(decide, run, &compensate, &operation));
+    code_operation_insert(decide, run, &compensate, &operation);
     return code_lane_open(decide, run, operation, value_null);
 }
 

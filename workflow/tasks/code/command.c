@@ -28,7 +28,7 @@ enum pawl_error code_turn_reject(struct decide *decide, const char *format, ...)
     va_end(arguments);
 
     decide->is_turn_rejected = true;
-    return decide->turn_error.data != NULL ? PAWL_E_INVALID : PAWL_E_NO_MEMORY;
+    return PAWL_E_INVALID;
 }
 
 /* ---- members ---- */

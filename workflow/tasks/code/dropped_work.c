@@ -115,8 +115,6 @@ enum pawl_error code_ending_halt(struct decide *decide, struct run *run)
         return PAWL_OK;
 
     struct doubt *doubt = ARENA_NEW(decide->arena, struct doubt);
-    if (doubt == NULL)
-        return PAWL_E_NO_MEMORY;
     *doubt = found;
     decide->doubt = doubt;
     return wf_halt_with_doubt(decide, run, run->tokens, DOUBTED_MOVE);

@@ -174,8 +174,6 @@ static enum pawl_error inputs_find(struct decide *decide, struct run *run, struc
     const struct code_operation *operations = code->operations.elements;
     const size_t capacity = code->operations.count + run->row.arrivals.count + 1;
     *inputs = (struct inputs){.all = arena_room(decide->arena, capacity * sizeof *inputs->all)};
-    if (inputs->all == NULL)
-        return PAWL_E_NO_MEMORY;
 
     if (code->turn_count == 0) {
         input_add(inputs, start_input(run));

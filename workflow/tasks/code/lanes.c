@@ -20,23 +20,21 @@ enum { DELTA_LANES_MIN = 4 }; /* from which the header stores the differences be
 
 /* ---- the list of operations ---- */
 
-enum pawl_error code_operation_insert(struct decide *decide, struct run *run,
-                                      const struct code_operation *operation,
-                                      struct code_operation **inserted_out)
+void code_operation_insert(struct decide *decide, struct run *run,
+                           const struct code_operation *operation,
+                           struct code_operation **inserted_out)
 {
     struct code_row *code = run_code(&run->row);
     struct code_operation *operations = code->operations.elements;
     const size_t count = code->operations.count, at = operation_position(code, operation->id);
     if (run->operation_capacity < count)
         run->operation_capacity = count;
-    if (!ARENA_RESERVE(decide->arena, &operations, &run->operation_capacity, count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(decide->arena, &operations, &run->operation_capacity, count + 1);
 
     memmove(&operations[at + 1], &operations[at], (count - at) * sizeof *operations);
     operations[at] = *operation;
     code->operations = (struct list){operations, count + 1};
     *inserted_out = &operations[at];
-    return PAWL_OK;
 }
 
 void code_operation_remove(struct code_row *code, struct code_operation *operation)
@@ -66,7 +64,7 @@ static enum pawl_error lane_add(struct decide *decide, struct run *run,
         count++;
 
     TRY(code_describe(run->definition, operation, decide->arena));
-    TRY(wf_token_split(decide, last, token_out));
+    wf_token_split(decide, last, token_out);
     (*token_out)->frame_count = 2;
     (*token_out)->frames[1].round = (*token_out)->frames[1].item_offset = operation->id;
     run->row.has_lanes |= count >= DELTA_LANES_MIN;

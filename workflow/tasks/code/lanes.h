@@ -5,9 +5,9 @@
 #include "workflow/tasks/code/command.h"
 
 /* Adds a copy of the operation to the header. That invalidates pointers to the others. */
-MUST_USE enum pawl_error code_operation_insert(struct decide *decide, struct run *run,
-                                               const struct code_operation *operation,
-                                               struct code_operation **inserted_out);
+void code_operation_insert(struct decide *decide, struct run *run,
+                           const struct code_operation *operation,
+                           struct code_operation **inserted_out);
 /* Removes an operation that has no lane, and lists its work, because it gives no input. */
 MUST_USE enum pawl_error code_operation_discard(struct decide *decide, struct run *run,
                                                 struct code_operation *operation);

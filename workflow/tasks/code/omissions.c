@@ -39,8 +39,6 @@ static enum pawl_error omission_list(struct decide *decide, struct run *run, str
         .type = type,
         .key = wf_text(decide, "%s/%s", id, key),
         .cause = (uint8_t)cause};
-    if (entry.task.data == NULL || entry.key.data == NULL)
-        return PAWL_E_NO_MEMORY;
     return wf_unknown_add(decide, run, &entry);
 }
 

@@ -84,8 +84,6 @@ enum pawl_error code_queue_add(struct decide *decide, struct run *run,
     const enum queue_kind kind = code_queue_kind(run, operation->task);
     if (queue_of(run, kind) == NULL) {
         struct code_queue *queues = arena_array(decide->arena, QUEUE_OF_STEPS, sizeof *queues);
-        if (queues == NULL)
-            return PAWL_E_NO_MEMORY;
         code->queues = (struct list){queues, QUEUE_OF_STEPS};
     }
 
@@ -125,8 +123,6 @@ static enum pawl_error queued_cancel(struct decide *decide, struct code_queue *q
                                 CANCELLED_BYTES_MAX * 8);
 
     uint8_t *bits = arena_alloc(decide->arena, size);
-    if (bits == NULL)
-        return PAWL_E_NO_MEMORY;
     if (before > 0)
         memcpy(bits, queue->cancelled.data, before);
     bits[at] |= (uint8_t)(1u << id % 8);

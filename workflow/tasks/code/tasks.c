@@ -59,8 +59,6 @@ static const struct {
 static struct bytes joined(struct arena *arena, struct bytes left, char between, struct bytes right)
 {
     uint8_t *text = arena_room(arena, left.size + 1 + right.size);
-    if (text == NULL)
-        return bytes_of(NULL, 0);
 
     if (left.size > 0)
         memcpy(text, left.data, left.size);
@@ -78,8 +76,6 @@ static enum pawl_error inner_read(struct compile *compile, struct bytes name, st
                                      .source = source,
                                      .pointer = joined(compile->arena, around, '/', name),
                                      .owner = CODE_FUNCTION};
-    if (source.data == NULL || place.pointer.data == NULL)
-        return PAWL_E_NO_MEMORY;
     return compile_task(compile, &place, task_out);
 }
 
@@ -88,20 +84,16 @@ static enum pawl_error fixed_read(struct compile *compile, size_t number)
     struct buffer value = {0};
     BUFFER_SCOPED(&value);
     struct task *task;
-    enum pawl_error error = json_read(bytes_string(fixed_tasks[number].source), NULL, &value, NULL);
-    if (error == PAWL_OK)
-        error = inner_read(compile, bytes_string(fixed_tasks[number].name),
-                           arena_copy(compile->arena, buffer_bytes(&value)), &task);
-    return error;
+    TRY(json_read(bytes_string(fixed_tasks[number].source), NULL, &value, NULL));
+    return inner_read(compile, bytes_string(fixed_tasks[number].name),
+                      arena_copy(compile->arena, buffer_bytes(&value)), &task);
 }
 
 /* Removes the placeholders, which the reports on a definition would take for real names. */
-static enum pawl_error fixed_adjust(struct compile *compile, const struct code_spec *spec)
+static void fixed_adjust(struct compile *compile, const struct code_spec *spec)
 {
     struct task *const *tasks = compile->tasks;
     struct compensation_spec *compensation = ARENA_NEW(compile->arena, struct compensation_spec);
-    if (compensation == NULL)
-        return PAWL_E_NO_MEMORY;
 
     assert(compile->task_count == CODE_STEP + 1);
     for (uint32_t i = CODE_TURN; i <= CODE_STEP; i++) {
@@ -120,7 +112,6 @@ static enum pawl_error fixed_adjust(struct compile *compile, const struct code_s
     tasks[CODE_LISTEN]->may_discard = false;
     tasks[CODE_HUMAN]->is_human = true;
     tasks[CODE_SIGNAL]->kind = &task_code_signal;
-    return PAWL_OK;
 }
 
 /* These tasks are not in the text, so no finding can point at them. */
@@ -141,7 +132,8 @@ static enum pawl_error all_fixed_read(struct compile *compile, const struct code
     compile->functions = functions;
 
     TRY(error);
-    return fixed_adjust(compile, spec);
+    fixed_adjust(compile, spec);
+    return PAWL_OK;
 }
 
 static enum pawl_error calls_read(struct compile *compile, struct bytes calls)
@@ -214,8 +206,6 @@ static enum pawl_error type_make(struct compile *compile, struct bytes node, str
 {
     const struct bytes version = version_without_build(compile->definition->version);
     spec->type = joined(compile->arena, compile->definition->name, ':', version);
-    if (spec->type.data == NULL)
-        return PAWL_E_NO_MEMORY;
     if (spec->type.size <= NAME_BYTES_MAX)
         return PAWL_OK;
     return compile_fail(
@@ -229,8 +219,6 @@ enum pawl_error code_read(struct compile *compile, struct bytes node, struct tas
         {"calls", NULL}, {"cleanUpMs", NULL}, {"defaults", NULL}, {"mayFail", NULL}, {NULL, NULL}};
     struct bytes with = value_empty_map, part;
     struct code_spec *spec = ARENA_NEW(compile->arena, struct code_spec);
-    if (spec == NULL)
-        return PAWL_E_NO_MEMORY;
 
     TRY(place_check(compile, node, task));
     (void)node_get(task->source, "with", &with);
@@ -272,8 +260,6 @@ static enum pawl_error retry_describe(const struct task *fixed, struct code_oper
         struct catch_spec clause;
         struct retry_policy policy;
     } *own = arena_room(arena, sizeof *own);
-    if (own == NULL)
-        return PAWL_E_NO_MEMORY;
 
     own->policy = (struct retry_policy){
         .when = fixed->catch_spec->retry->when,
@@ -298,8 +284,8 @@ static enum pawl_error retry_describe(const struct task *fixed, struct code_oper
     return PAWL_OK;
 }
 
-static enum pawl_error step_describe(const struct code_operation *operation, struct arena *arena,
-                                     struct task *own)
+static void step_describe(const struct code_operation *operation, struct arena *arena,
+                          struct task *own)
 {
     const struct compensation_spec *fixed = own->compensation;
     own->call_type = operation->type;
@@ -308,16 +294,13 @@ static enum pawl_error step_describe(const struct code_operation *operation, str
     own->compensation = NULL;
     own->keeps_input = operation->compensation.size > 0;
     if (operation->compensation.size == 0)
-        return PAWL_OK;
+        return;
 
     struct compensation_spec *spec = arena_room(arena, sizeof *spec);
-    if (spec == NULL)
-        return PAWL_E_NO_MEMORY;
     *spec = *fixed;
     spec->type = operation->compensation;
     spec->on_unknown = spec->is_explicit = operation->compensates_unknown;
     own->compensation = spec;
-    return PAWL_OK;
 }
 
 static enum pawl_error key_describe(const struct node_pair *pair, struct arena *arena,
@@ -325,8 +308,6 @@ static enum pawl_error key_describe(const struct node_pair *pair, struct arena *
 {
     struct template *expected = ARENA_NEW(arena, struct template);
     const struct bytes text = joined(arena, bytes_of(NULL, 0), '.', pair->key);
-    if (expected == NULL || text.data == NULL)
-        return PAWL_E_NO_MEMORY;
 
     *expected = (struct template){.kind = TEMPLATE_VALUE, .value = pair->value};
     *key_out = (struct event_key){.name = pair->key, .text = text, .expected = expected};
@@ -340,8 +321,6 @@ static enum pawl_error listen_describe(const struct code_operation *operation, s
     struct node_pairs pairs = node_pairs_of(operation->correlation);
     struct event_filter *filter = ARENA_NEW(arena, struct event_filter);
     struct event_key *keys = arena_array(arena, pairs.left + 1, sizeof *keys);
-    if (filter == NULL || keys == NULL)
-        return PAWL_E_NO_MEMORY;
 
     *filter = (struct event_filter){.type = operation->type, .keys = keys};
     for (struct node_pair pair; node_pair_next(&pairs, &pair);)
@@ -351,20 +330,17 @@ static enum pawl_error listen_describe(const struct code_operation *operation, s
     return PAWL_OK;
 }
 
-static enum pawl_error child_describe(const struct definition *definition,
-                                      const struct code_operation *operation, struct arena *arena,
-                                      struct task *own)
+static void child_describe(const struct definition *definition,
+                           const struct code_operation *operation, struct arena *arena,
+                           struct task *own)
 {
     struct subflow *subflow = ARENA_NEW(arena, struct subflow);
-    if (subflow == NULL)
-        return PAWL_E_NO_MEMORY;
 
     subflow->child = (struct child_name){.namespace_name = definition->namespace_name,
                                          .name = operation->type,
                                          .version = operation->version};
     subflow->is_awaited = own->awaits_child = !operation->is_detached;
     own->spec = subflow;
-    return PAWL_OK;
 }
 
 enum pawl_error code_describe(const struct definition *definition, struct code_operation *operation,
@@ -373,14 +349,10 @@ enum pawl_error code_describe(const struct definition *definition, struct code_o
     if (operation->task <= CODE_TURN || operation->task >= definition->task_count)
         return PAWL_E_CORRUPT;
     struct task *own = arena_room(arena, sizeof *own);
-    if (own == NULL)
-        return PAWL_E_NO_MEMORY;
 
     *own = *definition->tasks[operation->task];
     own->name = operation->name;
     own->pointer = joined(arena, definition->tasks[CODE_FUNCTION]->pointer, '/', operation->name);
-    if (own->pointer.data == NULL)
-        return PAWL_E_NO_MEMORY;
     if (operation->task != CODE_SLEEP && operation->timeout_us != 0)
         own->timeout = duration_of(operation->timeout_us);
     if (operation->attempt_timeout_us != 0)
@@ -391,11 +363,11 @@ enum pawl_error code_describe(const struct definition *definition, struct code_o
         own->is_commit = own->is_committing_step = own->commits_workflow = true;
 
     if (operation->task == CODE_STEP)
-        TRY(step_describe(operation, arena, own));
+        step_describe(operation, arena, own);
     else if (operation->task == CODE_LISTEN)
         TRY(listen_describe(operation, arena, own));
     else if (operation->task == CODE_CHILD)
-        TRY(child_describe(definition, operation, arena, own));
+        child_describe(definition, operation, arena, own);
     else if (operation->task == CODE_HUMAN)
         own->call_type = BYTES_LITERAL("pawl.human");
 

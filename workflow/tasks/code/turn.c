@@ -247,8 +247,6 @@ static enum pawl_error output_admit(struct decide *decide, const struct run *run
     decision->answer = answer;
     decision->diag = (struct pawl_diag){.text = ""};
     decision->reason = NO_REASON;
-    if (command->undeliverable.data == NULL)
-        return PAWL_E_NO_MEMORY;
 
     const size_t begin = decide->scratch->size;
     undeliverable_return_pack(command->undeliverable, decide->scratch);

@@ -65,8 +65,6 @@ static enum pawl_error kept_list(struct decide *decide, struct run *run, uint32_
     id128_format(run->id, text);
     const struct bytes key = wf_text(decide, "%s/operation/%u", text, id);
     uint32_t *item = ARENA_NEW(decide->arena, uint32_t);
-    if (item == NULL || key.data == NULL)
-        return PAWL_E_NO_MEMORY;
     *item = id;
 
     const struct unknown_step step = {.task = run->definition->tasks[CODE_FUNCTION]->pointer,
@@ -96,8 +94,6 @@ static enum pawl_error work_list(struct decide *decide, struct run *run, uint32_
     TRY(wf_undo_get(decide, run, pending->number, &undo));
 
     uint32_t *item = ARENA_NEW(decide->arena, uint32_t);
-    if (item == NULL)
-        return PAWL_E_NO_MEMORY;
     *item = id;
 
     struct unknown_step step = {.task = undo.pointer,

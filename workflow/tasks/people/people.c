@@ -78,8 +78,6 @@ static enum pawl_error names_read(struct decide *decide, struct bytes arguments,
                         NAMES_MAX);
 
     struct bytes *names = arena_array(decide->arena, NAMES_MAX, sizeof *names);
-    if (names == NULL)
-        return PAWL_E_NO_MEMORY;
 
     *names_out = (struct list){names, 0};
     for (struct node_elements at = node_elements_of(list); node_element_next(&at, &element);) {
@@ -185,8 +183,6 @@ static enum pawl_error credentials_search(struct search *search)
     const struct view *view = decide->changes.view;
     const struct bytes none = {NULL, 0}, end = issued_key(decide->arena, ISSUED_BY_NAME, none);
     struct row *rows = arena_room(decide->arena, ROWS_MAX * sizeof *rows);
-    if (rows == NULL || end.data == NULL)
-        return PAWL_E_NO_MEMORY;
 
     size_t count;
     TRY(view->scan(view->self, TABLE_CREDENTIAL, none, end, ROWS_MAX, rows, &count));
@@ -221,8 +217,6 @@ static enum pawl_error lookup_make(struct decide *decide, const struct run *run,
     TRY(names_read(decide, arguments, "groups", &search.wanted.groups));
     TRY(names_read(decide, arguments, "except", &search.wanted.except));
     search.people = arena_array(decide->arena, PEOPLE_MAX, sizeof *search.people);
-    if (search.people == NULL)
-        return PAWL_E_NO_MEMORY;
 
     /* A loop of searches must yield soon, but the task's own expressions keep their fuel. */
     decide->fuel_spent += SEARCH_FUEL;
