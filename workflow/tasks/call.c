@@ -147,8 +147,6 @@ static enum pawl_error options_read(struct compile *compile, struct bytes node, 
                             "compensateOn without compensate");
     }
     struct compensation_spec *spec = ARENA_NEW(compile->arena, struct compensation_spec);
-    if (spec == NULL)
-        return PAWL_E_NO_MEMORY;
     spec->on_completed = true;
     CHECK(compile, compensation_read(compile, part, spec));
     if (node_get(node, "compensateOn", &part))

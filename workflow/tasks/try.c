@@ -45,8 +45,6 @@ static enum pawl_error catch_read(struct compile *compile, struct bytes node, st
                                             {"then", NULL},       {NULL, NULL}};
     struct bytes part;
     struct catch_spec *spec = ARENA_NEW(compile->arena, struct catch_spec);
-    if (spec == NULL)
-        return PAWL_E_NO_MEMORY;
     CHECK(compile, node_want_keys(compile, node, "a catch", rules));
     const uint32_t variable_count = compile->variable_count;
     struct bytes name = {NULL, 0};

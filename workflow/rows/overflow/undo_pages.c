@@ -334,8 +334,6 @@ enum pawl_error undo_pages_store(struct changes *rows, struct id128 run, struct 
         .header = arena_room(rows->arena, (count + 1) * sizeof *undos),
         .gathered = arena_room(rows->arena, (count + 1) * sizeof *undos),
         .pages = arena_room(rows->arena, (page_count + count / PAGE_UNDOS + 1) * sizeof *pages)};
-    if (pager.header == nullptr || pager.gathered == nullptr || pager.pages == nullptr)
-        return PAWL_E_NO_MEMORY;
 
     for (size_t i = 0; i < page_count; i++)
         TRY(page_fill(&pager, pages[i], false));

@@ -256,8 +256,6 @@ static enum pawl_error set_aside_review(struct decide *decide, bool *has_any_out
     struct row first;
     size_t count = 0;
     *has_any_out = false;
-    if (begin.data == NULL || end.data == NULL)
-        return PAWL_E_NO_MEMORY;
 
     decide->decision->has_set_aside = true; /* until a session has credit for them */
     if (!dispatch_pick_large(decide->context->dispatch, decide->command->type, &trial,
@@ -270,8 +268,6 @@ static enum pawl_error set_aside_review(struct decide *decide, bool *has_any_out
 
     const size_t room = free_count(decide, decide->command->type, dispatch_pick_large);
     struct row *rows = arena_array(decide->arena, room, sizeof *rows);
-    if (rows == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(view->scan(view->self, TABLE_SET_ASIDE, begin, end, room, rows, &count));
     TRY(ready_touch(decide, rows, &count));
     for (size_t i = 0; i < count && !wf_is_spent(decide); i++) {
@@ -311,8 +307,6 @@ static enum pawl_error limited_take(struct decide *decide, struct queues *queues
     struct pick *picks = arena_array(decide->arena, room, sizeof *picks);
     struct turns turns;
     bool are_reviewed = false;
-    if (picks == NULL)
-        return PAWL_E_NO_MEMORY;
     if (queues->limit.is_reviewed)
         TRY(wf_turns_review(decide, queues, &are_reviewed));
     if (are_reviewed)

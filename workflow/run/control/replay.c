@@ -90,8 +90,6 @@ static enum pawl_error lived_collect(struct replay *replay, const struct past *p
     for (size_t i = 0; i < past->records.count; i++)
         count += records[i].events.count;
     replay->lived = arena_array(replay->decide->arena, count, sizeof *replay->lived);
-    if (replay->lived == NULL && count > 0)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < past->records.count; i++)
         record_collect(replay, &records[i]);
     return PAWL_OK;

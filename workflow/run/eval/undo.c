@@ -74,8 +74,6 @@ static enum pawl_error undo_supersede(struct decide *decide, struct run *run,
     const struct bytes visit = undo.visit.size > 0 ? undo.visit : BYTES_LITERAL("0");
     undo.visit =
         wf_text(decide, "%.*s~%u", (int)visit.size, (const char *)visit.data, pending->number);
-    if (undo.visit.data == NULL)
-        return PAWL_E_NO_MEMORY;
     pending->visit = undo.visit;
     return wf_undo_put(decide, run, pending->number, &undo);
 }
@@ -153,12 +151,11 @@ enum pawl_error wf_undo_append(struct decide *decide, struct run *run, const str
 {
     struct item_buffer buffer;
     struct bytes item = wf_item_path(token, wf_item_depth(run, token), &buffer);
-    if (!ARENA_RESERVE(decide->arena, &run->undos, &run->undo_capacity, run->undo_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(decide->arena, &run->undos, &run->undo_capacity, run->undo_count + 1);
     if (item.size == 0)
         item.data = NULL;
-    else if ((item = arena_copy(decide->arena, item)).data == NULL)
-        return PAWL_E_NO_MEMORY;
+    else
+        item = arena_copy(decide->arena, item);
     TRY(wf_loop_indices(decide, run, token, &undo->items));
     const uint32_t number = ++run->row.undo_last;
     run->undos[run->undo_count++] = (struct pending_undo){
@@ -257,7 +254,7 @@ static enum pawl_error visit_find(struct decide *decide, const struct run *run,
     if (error != PAWL_E_EXPRESSION || is_dropped(run, undo))
         return error;
     undo->visit = wf_text(decide, "0@%u", run->row.undo_last + 1); /* short, and unique */
-    return undo->visit.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    return PAWL_OK;
 }
 
 enum pawl_error wf_undo_capture(struct decide *decide, struct run *run, struct token *token,
@@ -422,8 +419,6 @@ enum pawl_error wf_undo_capture_child(struct decide *decide, struct run *run,
                             .arguments = value_empty_map,
                             .captured_us = decide->context->now_us,
                             .child = step->session};
-    if (undo.visit.data == NULL)
-        return PAWL_E_NO_MEMORY;
     TRY(wf_name_get(decide, run, task, &undo.name));
     if (step->attempt > 1) {
         TRY(wf_undos_merge_child(decide, run, step->session));
@@ -549,8 +544,6 @@ static enum pawl_error undo_detach(struct decide *decide, struct run *run,
         return PAWL_OK;
     undo.visit =
         wf_text(decide, "%.*s@%u", (int)visit.size, (const char *)visit.data, pending->number);
-    if (undo.visit.data == NULL)
-        return PAWL_E_NO_MEMORY;
     pending->visit = undo.visit;
 
     /* No service has seen the key of a reusable task with several steps. */
@@ -575,8 +568,6 @@ enum pawl_error wf_undos_drop(struct decide *decide, struct run *run)
     const struct discards discards = {
         .numbers = arena_room(decide->arena, run->undo_count * sizeof *discards.numbers),
         .count = run->undo_count};
-    if (discards.numbers == NULL)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < run->undo_count; i++)
         discards.numbers[i] = run->undos[i].number;
     run->undo_count = 0;

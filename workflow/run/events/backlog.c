@@ -65,8 +65,6 @@ static struct backlog_queue *queue_add(struct decide *decide, struct backlog *ba
 {
     const size_t count = backlog->queues.count;
     struct backlog_queue *queues = arena_room(decide->arena, (count + 1) * sizeof *queues);
-    if (queues == nullptr)
-        return nullptr;
 
     if (count > 0)
         memcpy(queues, backlog->queues.elements, count * sizeof *queues);
@@ -82,8 +80,7 @@ enum pawl_error wf_backlog_add(struct decide *decide, struct run *run, struct wa
 
     struct backlog *backlog = run_backlog(&run->row);
     if (backlog == nullptr) {
-        if ((backlog = ARENA_NEW(decide->arena, struct backlog)) == nullptr)
-            return PAWL_E_NO_MEMORY;
+        backlog = ARENA_NEW(decide->arena, struct backlog);
         run->row.backlog = (struct list){backlog, 1};
     }
 
@@ -98,9 +95,7 @@ enum pawl_error wf_backlog_add(struct decide *decide, struct run *run, struct wa
                                                  .is_starting = is_starting,
                                                  .head = signal.position,
                                                  .head_index = signal.index});
-    const struct bytes value = codec_encode_in(decide->arena, &schema_waiting_signal, &signal);
-    if (queue == nullptr || value.data == nullptr)
-        return PAWL_E_NO_MEMORY;
+    const struct bytes value = wf_encode(decide, &schema_waiting_signal, &signal);
 
     queue->count++;
     queue->bytes += value.size;
@@ -121,14 +116,6 @@ static struct event_number number_of(const struct backlog *backlog, uint64_t ind
                                  POSITIONS_MAX + position};
 }
 
-static enum pawl_error signal_decode(struct decide *decide, struct bytes value,
-                                     struct waiting_signal *signal_out)
-{
-    const enum pawl_error error =
-        codec_decode(&schema_waiting_signal, value, decide->arena, signal_out, nullptr);
-    return error == PAWL_OK || error == PAWL_E_NO_MEMORY ? error : PAWL_E_CORRUPT;
-}
-
 /* Replaces `found` if the queue has an older signal from the position `from` on. */
 static enum pawl_error queue_search(struct decide *decide, const struct backlog *backlog,
                                     struct backlog_queue *queue, uint32_t from,
@@ -145,7 +132,7 @@ static enum pawl_error queue_search(struct decide *decide, const struct backlog 
         return PAWL_OK;
 
     struct waiting_signal signal;
-    TRY(signal_decode(decide, rows[0].value, &signal));
+    TRY(wf_decode(decide, &schema_waiting_signal, rows[0].value, &signal));
     if (found->queue == nullptr || signal.position < found->signal.position)
         *found = (struct found_signal){
             queue, signal, number_of(backlog, signal.index, signal.position), rows[0].value.size};
@@ -308,8 +295,6 @@ enum pawl_error wf_backlog_split(struct decide *decide, struct run_row *row,
         return PAWL_OK;
 
     struct backlog *part = ARENA_NEW(decide->arena, struct backlog);
-    if (part == nullptr)
-        return PAWL_E_NO_MEMORY;
     *part = *backlog;
     part->queues = (struct list){nullptr, 0};
 
@@ -322,8 +307,7 @@ enum pawl_error wf_backlog_split(struct decide *decide, struct run_row *row,
             continue;
         }
 
-        if (queue_add(decide, part, queue) == nullptr)
-            return PAWL_E_NO_MEMORY;
+        queue_add(decide, part, queue);
         row->stored_bytes -= queue.bytes;
         *part_out = part;
     }
@@ -379,10 +363,8 @@ static const struct schema schema_dropped =
 static enum pawl_error timer_put(struct decide *decide, struct id128 run, uint32_t number,
                                  const struct dropped_backlog *dropped)
 {
-    const struct timer_row timer = {
-        .kind = TIMER_BACKLOG, .row = codec_encode_in(decide->arena, &schema_dropped, dropped)};
-    if (timer.row.data == nullptr)
-        return PAWL_E_NO_MEMORY;
+    const struct timer_row timer = {.kind = TIMER_BACKLOG,
+                                    .row = wf_encode(decide, &schema_dropped, dropped)};
     return wf_timer_row_put(decide, decide->context->now_us, run, number, &timer);
 }
 
@@ -449,7 +431,7 @@ static enum pawl_error rows_drop(struct decide *decide, struct id128 id, struct 
     enum pawl_error result = PAWL_OK;
     for (size_t i = 0; i < count && bytes < DROPPED_BYTES_MAX; bytes += rows[i++].value.size) {
         struct waiting_signal signal;
-        TRY(signal_decode(decide, rows[i].value, &signal));
+        TRY(wf_decode(decide, &schema_waiting_signal, rows[i].value, &signal));
         const enum pawl_error error = signal_drop(decide, id, dropped, queue, &signal);
         if (error == PAWL_E_NOT_LOADED) /* ask for the others too, so that they load together */
             result = error;

@@ -94,8 +94,6 @@ static enum pawl_error step_abandon(struct decide *decide, struct run *run, stru
 static enum pawl_error shelved_drop(struct decide *decide, struct run *run, struct token *token)
 {
     struct step_row *step = ARENA_NEW(decide->arena, struct step_row);
-    if (step == NULL)
-        return PAWL_E_NO_MEMORY;
     *step = token->row.awaited;
     token->over = step;
     wf_step_become(&token->row.awaited, STEP_NONE);

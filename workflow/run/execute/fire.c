@@ -196,8 +196,6 @@ enum pawl_error wf_limit_key_fire(struct decide *decide, struct run *run, struct
     TRY(wf_journal_at(decide, run, token, &event));
 
     struct doubt *stopping = ARENA_NEW(decide->arena, struct doubt);
-    if (stopping == NULL)
-        return PAWL_E_NO_MEMORY;
     *stopping = doubt;
     if (step->is_undo) {
         const struct bytes type = step->type;

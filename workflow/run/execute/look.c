@@ -209,8 +209,7 @@ static enum pawl_error arrival_add(struct decide *decide, struct run *run, uint3
     struct pending_event *arrivals = run->row.arrivals.elements;
     if (run->arrival_capacity < count)
         run->arrival_capacity = count;
-    if (!ARENA_RESERVE(decide->arena, &arrivals, &run->arrival_capacity, count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(decide->arena, &arrivals, &run->arrival_capacity, count + 1);
     arrivals[count] = (struct pending_event){.value = value, .number = number};
     if (run->definition != NULL && run->definition->is_code)
         arrivals[count].at_us = decide->context->now_us;
@@ -598,8 +597,6 @@ static enum pawl_error had_put(struct decide *decide, const struct run *run,
 {
     const struct listening_filter *filters = listening->filters.elements;
     uint8_t *value = arena_room(decide->arena, 12);
-    if (value == NULL)
-        return PAWL_E_NO_MEMORY;
     be64_put(value, had.index);
     be32_put(value + 8, had.ordinal);
     for (size_t i = 0; i < listening->filters.count; i++)

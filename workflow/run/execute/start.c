@@ -118,7 +118,7 @@ static enum pawl_error workflow_id_default(struct decide *decide, struct bytes g
         return PAWL_OK;
     id128_format(decide->command->request, text);
     *workflow_id_out = arena_copy(decide->arena, bytes_of(text, 36));
-    return workflow_id_out->data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+    return PAWL_OK;
 }
 
 /* All rows that a start reads are asked for before the first is missed, so that they are loaded
@@ -220,7 +220,7 @@ static enum pawl_error answer_again(struct decide *decide, const struct request_
     struct bytes workflow_id;
     if (request->answer.size > 0) {
         decide->decision->answer = arena_copy(decide->arena, request->answer);
-        return decide->decision->answer.data == NULL ? PAWL_E_NO_MEMORY : PAWL_OK;
+        return PAWL_OK;
     }
     TRY(workflow_id_default(decide, request->workflow_id, &workflow_id));
     return answer_make(decide, request, workflow_id);

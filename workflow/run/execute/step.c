@@ -71,8 +71,6 @@ static enum pawl_error over_keep(struct decide *decide, const struct run *run, s
                                  struct step_row *step)
 {
     struct step_row *over = ARENA_NEW(decide->arena, struct step_row);
-    if (over == NULL)
-        return PAWL_E_NO_MEMORY;
     if (step_state_of(step) == STEP_ABANDONED)
         wf_lost_attempt_note(run, token, step);
     wf_outcome_record(step);
@@ -219,9 +217,8 @@ static enum pawl_error handout_add(struct decide *decide, struct run *run, uint3
                                    const struct step_row *step)
 {
     struct decision *decision = decide->decision;
-    if (!ARENA_RESERVE(decide->arena, &decision->handouts, &decide->handout_capacity,
-                       decision->handout_count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(decide->arena, &decision->handouts, &decide->handout_capacity,
+                  decision->handout_count + 1);
     struct decision_handout *handout = &decision->handouts[decision->handout_count];
     handout->session = step->session;
     struct step_row filled = *step;

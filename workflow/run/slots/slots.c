@@ -216,8 +216,6 @@ static enum pawl_error lane_find(struct decide *decide, struct claim *claim, enu
 static enum pawl_error slot_attach(struct decide *decide, struct run *run, struct run_slot slot)
 {
     struct run_slot *own = ARENA_NEW(decide->arena, struct run_slot);
-    if (own == NULL)
-        return PAWL_E_NO_MEMORY;
 
     *own = slot;
     run->row.slot = (struct list){own, 1};

@@ -205,8 +205,8 @@ bool wf_queues_are_clear(const struct decide *decide, const struct queues *queue
 enum pawl_error wf_queued_put(struct decide *decide, const struct queued *queued,
                               struct step_row *step)
 {
-    step->queued = codec_encode_in(decide->arena, &schema_queued, queued);
-    return step->queued.data != NULL ? PAWL_OK : PAWL_E_NO_MEMORY;
+    step->queued = wf_encode(decide, &schema_queued, queued);
+    return PAWL_OK;
 }
 
 enum pawl_error wf_queued_read(struct decide *decide, const struct step_row *step,
@@ -349,8 +349,6 @@ enum pawl_error wf_queue_failing_fast(struct decide *decide, struct bytes prefix
 {
     const struct view *view = decide->changes.view;
     const struct bytes end = key_end(decide->arena, prefix);
-    if (prefix.data == NULL || end.data == NULL)
-        return PAWL_E_NO_MEMORY;
     return view->scan(view->self, TABLE_FAIL_FAST, prefix, end, max, rows_out, count_out);
 }
 

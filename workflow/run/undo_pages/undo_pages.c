@@ -55,8 +55,7 @@ uint32_t wf_undo_limit(const struct decide *decide)
 enum pawl_error wf_discard(struct decide *decide, struct run *run, uint32_t number,
                            struct discards *discards)
 {
-    if (!ARENA_RESERVE(decide->arena, &discards->numbers, &discards->capacity, discards->count + 1))
-        return PAWL_E_NO_MEMORY;
+    ARENA_RESERVE(decide->arena, &discards->numbers, &discards->capacity, discards->count + 1);
     discards->numbers[discards->count++] = number;
 
     size_t after = run->undo_count;
@@ -81,8 +80,6 @@ static enum pawl_error deletion_postpone(struct decide *decide, struct run *run,
                                          const uint32_t *numbers, size_t count)
 {
     uint8_t *packed = arena_room(decide->arena, count * NUMBER_BYTES);
-    if (packed == nullptr)
-        return PAWL_E_NO_MEMORY;
     for (size_t i = 0; i < count; i++)
         be32_put(packed + i * NUMBER_BYTES, numbers[i]);
 

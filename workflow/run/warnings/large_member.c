@@ -27,8 +27,6 @@ enum pawl_error wf_large_stop(struct decide *decide, struct run *run, const stru
     TRY(wf_scratch_take(decide, begin, &detail));
 
     struct doubt *large = ARENA_NEW(decide->arena, struct doubt);
-    if (large == nullptr)
-        return PAWL_E_NO_MEMORY;
     *large = doubt;
     large->id = wf_sum(wf_sum(doubt.check, doubt.subject), doubt.expression) | 1; /* never 0 */
 
