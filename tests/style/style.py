@@ -284,6 +284,23 @@ def judge_basics(root, tree):
     ]
 
 
+def judge_allocations(root: str, tree: dict[str, str]) -> list[str]:
+    """The arena of a decision never returns NULL."""
+    arena = r"\(\s*(?:\w+->)*decide->arena\b"
+    check = (
+        rf"!ARENA_RESERVE{arena}|([\w.>-]+) =\s+(?:ARENA_NEW|arena_\w+|key_\w+){arena}[^;]*;"
+        r"(?:[^;{}]*;){0,3}?[^;{}]*(?<![\w.>])\1(?:\.data|->data)? [!=]= (?:NULL|nullptr)"
+        r"[^;]*PAWL_E_NO_MEMORY"
+    )
+    return [
+        f"{path}:{line_of(text, match.start())}: remove the check; this allocation cannot fail "
+        "(proto/base/arena.h)"
+        for path, text in tree.items()
+        if path.startswith("workflow/") and "PAWL_E_NO_MEMORY" in text
+        for match in re.finditer(check, blanked(C_COMMENT, text))
+    ]
+
+
 def judge_kinds(root, tree):
     """A definition cannot name the kinds `workflow` and `extension`."""
     kinds = set(re.findall(r"^TASK\((\w+)\)", tree[ENGINE_KINDS], re.M)) - {"workflow", "extension"}
@@ -303,6 +320,7 @@ RULES = {
     "users": judge_users,
     "names": judge_names,
     "basics": judge_basics,
+    "allocations": judge_allocations,
     "kinds": judge_kinds,
 }
 
@@ -356,6 +374,17 @@ FIXTURES = {
             "client/b.c": "clock_gettime(c, &t);\n",
         },
         {"runtime/tcp.c:2", *(f"programs/a.c:{line}" for line in range(1, 8))},
+    ),
+    "allocations": (
+        {
+            "workflow/a.c": "a = ARENA_NEW(decide->arena, int);\nint n;\n"
+            "if (a == NULL) return PAWL_E_NO_MEMORY;\n"
+            "b = arena_copy(x->decide->arena, c); "
+            "return b.data != nullptr ? 0 : PAWL_E_NO_MEMORY;\n"
+            "if (!ARENA_RESERVE(decide->arena, &d, &e, 1)) return PAWL_E_NO_MEMORY;\n"
+            "f = ARENA_NEW(arena, int); if (f == NULL) return PAWL_E_NO_MEMORY;\n",
+        },
+        {"workflow/a.c:1", "workflow/a.c:4", "workflow/a.c:5"},
     ),
     "kinds": (
         {
