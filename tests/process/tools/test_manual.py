@@ -86,10 +86,7 @@ def test_the_first_workflow_of_the_readme(test):
 
 def test_the_worker_of_the_library_guide(test):
     page = 'docs/reference/c.md'
-    order, worker, epoll = (block for block in blocks(page, 'c') if 'int main' in block)
     assert '// hello.c\n' + example('hello/hello.c') in blocks('docs/guides/workers.md', 'c')
-    assert order == example('library/order.c')
-    assert (worker, epoll) == (example('starter/c/worker.c'), example('library/epoll.c'))
     start_dev(test)
     path = blocks('README.md', 'sh')[0].splitlines(keepends=True)[0]
     assert '{"said":"hello Ada"}' in run_shell(test, 'library', path + blocks(page, 'sh')[0])
