@@ -11,6 +11,8 @@
 /* Inserts the login at its place. A full list loses its first, for which the next one stands. */
 static struct bytes ended_logins_add(struct arena *arena, struct bytes ended, struct id128 login)
 {
+    assert(ended.size <= ENDED_LOGINS_MAX * sizeof login);
+
     uint8_t *all = arena_room(arena, ended.size + sizeof login);
     size_t place = ended.size;
 
