@@ -24,6 +24,7 @@ class Laptop:
         for name in PROGRAMS.split():
             (self.bin / name).symlink_to(shutil.which(name, path=os.defpath))
         self.mock('docker', PRINTS_ITS_RUN)
+        self.mock('uname', 'echo x86_64')
 
     def mock(self, name, script):
         (self.bin / name).write_text(f'#!/bin/sh\n{script}\n')
@@ -148,3 +149,18 @@ def test_a_missing_runtime_or_image(laptop):
     # The SDKs set this variable, and Podman keeps the address of its machine there.
     laptop.mock('podman', f'[ -z "$XDG_CONFIG_HOME" ] || exit; {PRINTS_ITS_RUN}')
     assert laptop.passed('version', XDG_CONFIG_HOME=str(laptop.home))[1] == ['pawl', 'version']
+
+
+@pytest.mark.parametrize('machine', ['arm64', 'aarch64'])  # macOS, Linux
+def test_it_prefers_the_image_of_its_architecture(laptop, machine):
+    def image():
+        return laptop.pawl('version').stdout.splitlines()[-3]
+
+    assert image() == IMAGE
+    laptop.mock('uname', f'echo {machine}')
+    assert image() == f'{IMAGE}-arm64'
+
+    laptop.mock('docker', f'[ "$3" != {IMAGE}-arm64 ] || exit; {PRINTS_ITS_RUN}')
+    assert image() == IMAGE
+    laptop.mock('docker', '[ "$1" = info ]')
+    laptop.fails(125, f'docker load --input pawl-image-{VERSION}-arm64.tar', 'version')
