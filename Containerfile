@@ -84,18 +84,13 @@ RUN for component in node kafka sql; do \
 RUN objdump -p /install/usr/bin/* | awk '$1 == "NEEDED" && $2 ~ /^lib/ {print "*/" $2}' | sort -u \
     | xargs dpkg --search | cut -d : -f 1 | sort -u >/libraries
 
-FROM ${BASE}
-COPY --from=programs /libraries /usr/share/pawl/libraries
-RUN apt-get update && DEBIAN_FRONTEND=noninteractive xargs -a /usr/share/pawl/libraries \
-        apt-get install -y --no-install-recommends ca-certificates tzdata \
-    && rm -r /var/lib/apt/lists/*
+FROM ${BASE} AS empty
 # A new named volume gets the owner of the directory on which it is mounted.
 RUN groupadd --gid 10001 pawl \
     && useradd --uid 10001 --gid pawl --home-dir /var/lib/pawl --shell /usr/sbin/nologin \
         --no-log-init pawl \
     && install -d -o pawl -g pawl -m 700 /var/lib/pawl /etc/pawl/secrets /mnt/pawl-files \
         /var/backups/pawl /mnt/pawl-archive
-COPY --from=programs /install/usr /usr
 
 LABEL org.opencontainers.image.title=pawl \
       org.opencontainers.image.description="A replicated workflow engine"
@@ -115,6 +110,23 @@ ENV PAWLD_DATA=/var/lib/pawl \
     PAWL_HOOKS_MONITOR=0.0.0.0:4786 \
     PAWL_SQL_LISTEN=0.0.0.0:4788
 EXPOSE 4770 4771 4779 4780 4781 4782 4783 4784 4785 4786 4788
+CMD ["pawld"]
+
+# scripts/release builds the image for arm64 this way, so that nothing compiles under emulation.
+# The build context `packages` has the output of scripts/package, for the Debian release of BASE.
+FROM empty AS packaged
+RUN --mount=type=bind,from=packages,target=/packages apt-get update \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+        -o 'DPkg::Options::=--path-include=/usr/share/doc/pawl/*' \
+        ca-certificates /packages/pawl*.deb \
+    && rm -r /var/lib/apt/lists/*
+USER 10001:10001
+
+FROM empty
+COPY --from=programs /libraries /usr/share/pawl/libraries
+RUN apt-get update && DEBIAN_FRONTEND=noninteractive xargs -a /usr/share/pawl/libraries \
+        apt-get install -y --no-install-recommends ca-certificates tzdata \
+    && rm -r /var/lib/apt/lists/*
+COPY --from=programs /install/usr /usr
 # Numeric, so that Kubernetes can verify runAsNonRoot.
 USER 10001:10001
-CMD ["pawld"]

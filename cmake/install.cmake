@@ -55,13 +55,14 @@ macro(pawl_install_man_pages section)
   pawl_end_staging("${pawl_prefix}/share/man/man${section}")
 endmacro()
 
-# The programs generate their pages from their tables.
+# The programs generate their pages from their tables. PAWL_EMULATOR runs cross-compiled ones.
 macro(pawl_install_manual pawl pawld)
   pawl_begin_staging()
-  execute_process(COMMAND "${pawl}" --manual "${pawl_staging}" COMMAND_ERROR_IS_FATAL ANY)
+  execute_process(COMMAND ${PAWL_EMULATOR} "${pawl}" --manual "${pawl_staging}"
+    COMMAND_ERROR_IS_FATAL ANY)
   pawl_install_man_pages(1)
   pawl_begin_staging()
-  execute_process(COMMAND "${pawld}" --manual OUTPUT_FILE "${pawl_staging}/pawld.8"
-    COMMAND_ERROR_IS_FATAL ANY)
+  execute_process(COMMAND ${PAWL_EMULATOR} "${pawld}" --manual
+    OUTPUT_FILE "${pawl_staging}/pawld.8" COMMAND_ERROR_IS_FATAL ANY)
   pawl_install_man_pages(8)
 endmacro()

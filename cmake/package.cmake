@@ -16,6 +16,10 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_GENERATE_SHLIBS ON)
+if(PAWL_SYSROOT)
+  set(CPACK_DEBIAN_PACKAGE_ARCHITECTURE arm64)
+  set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS ${PAWL_SYSROOT}/usr/lib/aarch64-linux-gnu)
+endif()
 
 set(scripts ${PROJECT_SOURCE_DIR}/packaging/debian)
 set(CPACK_DEBIAN_NODE_PACKAGE_NAME pawl)
@@ -76,9 +80,9 @@ function(pawl_install_code component code)
 endfunction()
 pawl_install_code(node
   "pawl_install_relocated(lib/systemd/system pawl.service pawl-connect@.service)")
-if(NOT CMAKE_CROSSCOMPILING)
-  pawl_install_code(node
-    "pawl_install_manual([[$<TARGET_FILE:pawl_command>]] [[$<TARGET_FILE:pawld>]])")
+if(NOT CMAKE_CROSSCOMPILING OR CMAKE_CROSSCOMPILING_EMULATOR)
+  pawl_install_code(node "set(PAWL_EMULATOR [[${CMAKE_CROSSCOMPILING_EMULATOR}]])
+    pawl_install_manual([[$<TARGET_FILE:pawl_command>]] [[$<TARGET_FILE:pawld>]])")
 endif()
 install(FILES packaging/completion/pawl.bash RENAME pawl
   DESTINATION share/bash-completion/completions COMPONENT node)

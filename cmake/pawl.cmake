@@ -25,9 +25,12 @@ if(PAWL_MUTANTS)
 endif()
 set(PAWL_OPTIMIZE ${optimize} CACHE STRING "Optimisation and debug flags of RelWithDebInfo builds")
 set(CMAKE_C_FLAGS_RELWITHDEBINFO "${PAWL_OPTIMIZE}")
-# A step crosses many rooms.
-include(CheckIPOSupported)
-check_ipo_supported(RESULT HAS_IPO OUTPUT IPO_DETAIL LANGUAGES C)
+# A step crosses many rooms. With Clang, pawl_limit_lto could not spare the other programs.
+set(HAS_IPO OFF)
+if(CMAKE_C_COMPILER_ID STREQUAL GNU)
+  include(CheckIPOSupported)
+  check_ipo_supported(RESULT HAS_IPO OUTPUT IPO_DETAIL LANGUAGES C)
+endif()
 set(CMAKE_INTERPROCEDURAL_OPTIMIZATION_RELEASE ${HAS_IPO})
 
 # Link-time optimisation compiles the shared modules again for each program, and no compiler cache
@@ -35,8 +38,7 @@ set(CMAKE_INTERPROCEDURAL_OPTIMIZATION_RELEASE ${HAS_IPO})
 # The others link ordinary code, so the modules that both groups use are compiled in both forms.
 function(pawl_limit_lto target)
   file(RELATIVE_PATH folder ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR})
-  if(NOT (HAS_IPO AND PROJECT_IS_TOP_LEVEL AND CMAKE_C_COMPILER_ID STREQUAL GNU)
-     OR folder MATCHES "^(node|raft|programs/gateway)")
+  if(NOT (HAS_IPO AND PROJECT_IS_TOP_LEVEL) OR folder MATCHES "^(node|raft|programs/gateway)")
     return()
   endif()
   # The release's inlining makes these guesses wrong. The test builds still check them.

@@ -32,7 +32,7 @@ SOURCES = ('.gitignore', 'client/pawl_client.h', 'package.json', 'packaging', 's
            'examples/sdk/java.md', '*/pom.xml', 'tests/runner', '.python-version')
 # The whole PATH of a Checkout, so that no case can reach a real image builder.
 PROGRAMS = ('bash basename chmod cmp dirname git gzip install mkdir mktemp mv nproc paste '
-            'realpath rm sed sha256sum tar')
+            'realpath rm sed sha256sum tar uname')
 
 
 class Checkout:
@@ -132,6 +132,7 @@ def test_wrong_arguments_and_missing_tools_fail_before_any_build(checkout):
     checkout.fails('node is not installed', '--allow-dirty')
     checkout.fails('cmake is not installed', 'go', 'debian')
     checkout.fails('cmake is not installed', 'go', 'archive')
+    checkout.fails('clang-22 is not installed', 'go', 'debian-arm64')
     checkout.mock('docker', 'echo no daemon >&2; exit 1')
     checkout.fails('docker: no daemon\n  podman: not installed', 'go', 'image')
     (checkout.root / 'build/tools').unlink()
@@ -172,6 +173,16 @@ def test_a_failed_build_leaves_nothing(checkout):
     checkout.fails("cannot build the artifact 'image'", 'go', 'image', is_early=False)
 
 
+def test_a_builder_without_emulation_fails_before_any_build(checkout):
+    for name in ('clang-22 ld.lld-22 llvm-strip-22 qemu-aarch64 aarch64-linux-gnu-objdump cmake '
+                 'cpack ninja gcc node npm dpkg-shlibdeps file objdump javac mvn').split():
+        checkout.mock(name, 'exit 1')
+    checkout.mock('docker', '[ "$1" = info ] || { echo exec format error; exit 1; }')
+    checkout.fails('docker cannot run mine for arm64; install qemu-user-static, or name only the '
+                   'other artifacts\nexec format error',
+                   'go', 'image-arm64', '--base-arm64', 'mine')
+
+
 def test_the_first_builder_that_works_gets_the_options(checkout):
     checkout.mock('docker', 'exit 1')
     checkout.mock('podman', 'echo "$*" >>"$HOME/calls"; [ "$2" != save ] || echo image >"$4"')
@@ -189,6 +200,7 @@ def test_the_first_builder_that_works_gets_the_options(checkout):
 @pytest.mark.timeout(3600)
 @pytest.mark.skipif(os.geteuid() != 0, reason='needs root for buildah')
 def test_every_artifact(tmp_path):
+    """tests/arm64 builds the two for arm64."""
     output = tmp_path / 'release'
     options = [word for option in images.STORE_OPTIONS for word in ('--builder-option', option)]
     options += [word for option in images.BUILD_OPTIONS for word in ('--build-option', option)]
@@ -196,7 +208,8 @@ def test_every_artifact(tmp_path):
         fcntl.flock(lock, fcntl.LOCK_EX)  # test_package.py also replaces build/packages
         stack.enter_context(images.locked_store())
         run(f'{ROOT}/scripts/release', '--allow-dirty', '--output', output, '--builder', 'buildah',
-            '--base', images.BASE, *options, env=images.environment())
+            '--base', images.BASE, *options, 'launcher', 'chart', 'go', 'python', 'npm', 'java',
+            'debian', 'archive', 'image', env=images.environment())
         # The archive, not the image that the build left in the store.
         container = images.buildah('from', '--quiet', f'docker-archive:{output / IMAGE}')
         stack.callback(images.buildah, 'rm', container)

@@ -16,6 +16,7 @@ from fresh_root import CACHE, bootstrap
 STORE = CACHE / 'images'
 TOOLS = pathlib.Path(ROOT, 'build', 'tools')
 BASE = 'localhost/debian:trixie-slim'
+BASE_PATH = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
 LOCAL_AUTHORITIES = '/usr/local/share/ca-certificates'
 STORE_OPTIONS = [f'--root={STORE}/root', f'--runroot={STORE}/run']
 BUILD_OPTIONS = ['--isolation=chroot', '--pull-never', '--layers', '--force-rm']
@@ -56,8 +57,8 @@ def buildah(*words):
     return run('buildah', *STORE_OPTIONS, *words, env=environment()).strip()
 
 
-def _import_base(root):
-    """Makes a root from debootstrap the base image."""
+def slim(root):
+    """Gives a root from debootstrap the settings of Debian's slim image."""
     for folder in (*SLIM, 'var/cache/apt', 'var/lib/apt/lists'):
         shutil.rmtree(root / folder)
         (root / folder).mkdir()
@@ -67,10 +68,13 @@ def _import_base(root):
     (root / 'etc/apt/apt.conf.d/no-cache').write_text(
         'Dir::Cache::pkgcache "";\nDir::Cache::srcpkgcache "";\n'
         'DPkg::Post-Invoke {"rm -f /var/cache/apt/archives/*.deb";};\n')
+
+
+def _import_base(root):
+    slim(root)
     container = buildah('from', 'scratch')
     buildah('add', container, root, '/')
-    buildah('config', '--env', 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
-            container)
+    buildah('config', '--env', BASE_PATH, container)
     buildah('commit', '--rm', container, BASE)
 
 
@@ -100,7 +104,8 @@ def build(name, containerfile, context=ROOT):
     with locked_store():
         # Only a tag protects the layers of a stage from pruning.
         for stage in re.findall(r'^FROM \S+ AS (\S+)', file.read_text(), re.M):
-            buildah('build', *options, f'--target={stage}', f'--tag={name}-{stage}', context)
+            if stage != 'packaged':  # tests/arm64 builds that one
+                buildah('build', *options, f'--target={stage}', f'--tag={name}-{stage}', context)
         buildah('build', *options, f'--tag={name}', context)
         with contextlib.suppress(Failed):  # a concurrent run may have mounted an older image
             buildah('rmi', '--prune')
