@@ -53,10 +53,10 @@ def _archives(codename):
     return path
 
 
-def bootstrap(codename, root):
+def bootstrap(codename, root, *options):
     """Installs a minimal Debian, with this machine's settings for apt."""
     _output(*APART, 'debootstrap', '--variant=minbase', f'--cache-dir={_archives(codename)}',
-            codename, root, mirror())
+            *options, codename, root, mirror())
     (root / 'etc/dpkg/dpkg.cfg.d/no-sync').write_text('force-unsafe-io\n')
     settings = [line for line in _output('apt-config', 'dump', 'Acquire').splitlines()
                 if line.startswith(('Acquire::Check', 'Acquire::http'))]

@@ -6,6 +6,7 @@ INTEGRATION = {
     'tests/debian/test_debian.py::test_debian_12': 'debian-12',
     'tests/debian/': 'debian-13',
     'tests/portable/': 'archive',
+    'tests/arm64/': 'arm64-cases',
     'tests/containers/test_kubernetes.py': 'kubernetes',
     'tests/containers/test_release.py': 'every-artifact',
     'tests/containers/': 'containers',
@@ -19,6 +20,11 @@ INTEGRATION = {
     'tests/sdk/': 'ingress',
     'tests/': 'process-peers',
 }
+
+# The stored samples that are also opened on arm64. Under emulation, a case takes several seconds.
+ARM64_SAMPLES = tuple(f'tests/compat/stored/test_stored_{start}' for start in (
+    'archives.py', 'files.py', 'import.py', 'node.py::test_directory_opens',
+    'node.py::test_backup_is_restored'))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -49,6 +55,8 @@ def home(case: Case) -> str:
 def jobs_of(case: Case) -> set[str]:
     """Returns the home of the case, and the jobs that repeat it."""
     names = {home(case)}
+    if case.id.startswith(ARM64_SAMPLES):
+        names.add('arm64-samples')
     if not names & {'first-cases', 'more-cases', 'slow-cases'}:
         return names
 

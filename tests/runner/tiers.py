@@ -10,6 +10,7 @@ REPORT = '"$PAWL_REPORTS/cases.xml"'
 CASE_FOLDERS = ('tests/process', 'tests/gateway', 'tests/containers', 'tests/runner')
 # nng counts references with atomics that TSan cannot see, so its frees would look like races.
 TSAN = 'TSAN_OPTIONS=ignore_noninstrumented_modules=1 '
+ARM64 = 'python3 tests/arm64/emulated.py '
 WITHOUT_FAILPOINTS = 'needs a build with failpoints'
 
 
@@ -133,7 +134,12 @@ JOBS = {job.name: job for job in (
     Job('archive', Lane.WAITING, f'tests/portable/archive --junitxml={REPORT}',
         (*_TOOLS, 'pack-sdks'), arguments=('tests/portable',), suite=Suite.PYTEST,
         expected_skip=WITHOUT_FAILPOINTS),
-    Job('arm64', Lane.COMPUTING, 'nice tests/portable/arm64', _TOOLS),
+    Job('build-arm64', Lane.COMPUTING, 'nice scripts/build-arm64 programs sim', _TOOLS),
+    Job('arm64-units', Lane.COMPUTING, 'nice tests/arm64/units', ('build-arm64',)),
+    _pytest('arm64-cases', 'arm64', 'tests/arm64', needs=_SHIPPED, workers=0, prefix=ARM64),
+    # A case can return from its private network only to one that its user namespace owns.
+    _pytest('arm64-samples', 'arm64', 'tests/compat/stored', workers=PROCESSORS,
+            prefix=f'{ARM64}unshare --net '),
 
     _pytest('quick-cases', 'sim', *CASE_FOLDERS, needs=('build-console',)),
 )}
@@ -162,8 +168,8 @@ _ARTIFACTS = ('packages', 'containers', 'kubernetes', 'every-artifact', 'gateway
               'process-peers')
 _DEBIAN = ('debian-12', 'debian-13')
 _INTEGRATION = {
-    **_alone(*_ARTIFACTS, 'long-cases', 'ingress', 'orm', 'kafka', 'buckets', *_DEBIAN, 'archive',
-             'arm64'),
+    **_alone(*_ARTIFACTS, 'long-cases', 'ingress', 'orm', 'kafka', 'buckets', *_DEBIAN, 'archive'),
+    'arm64': ('arm64-units', 'arm64-cases', 'arm64-samples'),
     'manual': ('manual-cases', 'manual-browser'),
 }
 PARTS = _THOROUGH | _INTEGRATION
