@@ -134,5 +134,8 @@ def test_the_sdks_and_licences_are_there_and_no_path_of_the_toolchain(test: Test
     assert 'Client.class' in run('jar', '-tf', next(sdk.rglob(f'pawl-{VERSION}.jar')))
     run('go', 'vet', './...', cwd=sdk / 'go')
     assert 'librdkafka 2.' in (tree / 'share/doc/pawl/licenses/INDEX').read_text()
+    # An example's Containerfile names the folder `toolchains` beside it.
+    path = re.compile(re.escape(bytes(CACHE / 'toolchain')) + b'(?!s/)')
+    assert path.search((CACHE / 'toolchain/lib/pkgconfig/lmdb.pc').read_bytes())
     assert not [file for file in tree.rglob('*')
-                if file.is_file() and bytes(CACHE / 'toolchain') in file.read_bytes()]
+                if file.is_file() and path.search(file.read_bytes())]
