@@ -8,9 +8,6 @@ REFERENCE = "docs/reference/**/*.md"
 
 BUILTINS = "workflow/expression/builtins/builtins.def"
 JQ_BUILTINS = "tests/architecture/recipes/jq_builtins.txt"
-# Neither jq 1.7.1 nor the reference has these.
-UNDESCRIBED = """
-    ascii dateadd datesub have_decnum have_literal_numbers leaf_paths ltrim rtrim""".split()
 
 
 @recipe(Edit(BUILTINS, r"\Z", 'NATIVE("novel", 0, novel)'), reports=("cases.txt", "reference"))
@@ -21,8 +18,7 @@ def builtins(tree: Tree) -> Iterator[str]:
 
     of_jq = set(tree.text(JQ_BUILTINS).partition("\n")[2].split())
     yield from missing([name for name in names if name not in of_jq], tree.text(REFERENCE),
-                       "describe the builtin in the reference, because jq does not have it",
-                       exempt=UNDESCRIBED)
+                       "describe the builtin in the reference, because jq does not have it")
 
 
 KINDS = "workflow/tasks/kinds.def"

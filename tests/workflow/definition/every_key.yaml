@@ -139,6 +139,7 @@ do:
         - many: { when: (.items | length) > 3, then: last }
         - few: { then: exit }
   - ask:
+      metadata: { pawl: { atMostOnce: false } }
       call: http
       with:
         method: post
@@ -190,6 +191,7 @@ do:
         method: message/send
         parameters: { message: hello }
   - askTool:
+      metadata: { pawl: { atMostOnce: false } }
       call: mcp
       with:
         protocolVersion: '2025-06-18'
@@ -204,16 +206,20 @@ do:
         method: tools/list
         transport: { stdio: { command: ls, arguments: [ a ], environment: { a: b } } }
   - shell:
+      metadata: { pawl: { atMostOnce: false } }
       run:
         shell: { command: ls, stdin: a, arguments: [ b ], environment: { c: 1 } }
         await: false
         return: none
   - script:
+      metadata: { pawl: { atMostOnce: false } }
       run:
         script: { language: js, code: '1', stdin: a, arguments: [ b ], environment: { c: 1 } }
   - fetched:
+      metadata: { pawl: { atMostOnce: false } }
       run: { script: { language: python, source: { endpoint: https://example.com/a.py } } }
   - container:
+      metadata: { pawl: { atMostOnce: false } }
       run:
         container:
           image: alpine
