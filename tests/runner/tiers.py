@@ -87,6 +87,7 @@ JOBS = {job.name: job for job in (
     _pytest('more-sdk-cases', 'sim', 'tests/sdk', needs=_SDKS),
     _pytest('last-compat', 'sim', 'tests/compat', needs=('build-last', 'sdk-libraries')),
     Job('sdk-lint', Lane.SERIAL, 'scripts/build-sdks --lint', ('build-typescript',), ('sdk-unit',)),
+    Job('go-race', Lane.COMPUTING, 'scripts/build-sdks --race', ('build-sim',)),
     Job('console-lint', Lane.SERIAL, f'{_CONSOLE} lint && {_CONSOLE} typecheck',
         ('build-console',)),
     Job('completeness', Lane.SERIAL, 'python3 tests/runner/completeness.py', ('build-console',)),
@@ -149,7 +150,7 @@ FIRST = ('collect', 'first-cases', 'sdk-unit', 'first-sdk-cases', 'first-browser
          'ctest', 'seeds')
 GATE = ('style-rules', 'linters', 'layering', 'sdk-lint', 'console-lint', 'completeness',
         'more-cases', 'more-sdk-cases', 'last-compat', 'heavy-ctest', 'asan-quick',
-        'asan-leader-kill')
+        'asan-leader-kill', 'go-race')
 
 
 def _alone(*names: str) -> dict[str, tuple[str, ...]]:

@@ -393,3 +393,6 @@ foreach(name transcript code_operations code_entities human requests contacts in
   target_link_options(workflow_exhaustion_${name}_test PRIVATE ${wrapped})
   pawl_heavy(workflow_exhaustion_${name}_test)
 endforeach()
+
+# Other tests of the first tier have a case of these features.
+pawl_heavy(workflow_code_pages_test workflow_compensation_limit_test)

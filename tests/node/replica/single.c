@@ -6,6 +6,7 @@
 
 #include "node/replica/io/guarded_jobs.h"
 #include "node/replica/membership/configuration.h"
+#include "proto/large/protocol.h"
 #include "raft/raft.h"
 
 static struct id128 id_of(uint8_t number)
@@ -472,7 +473,7 @@ static void attach_with(struct single *single, uint64_t connection, uint8_t sess
                         uint64_t attachment, struct list types, uint32_t credit, struct list held)
 {
     const struct msg_hello hello = {.version_min = PROTOCOL_VERSION,
-                                    .version_max = PROTOCOL_VERSION,
+                                    .version_max = PROTOCOL_VERSION_HANDLES,
                                     .session = id_of(session)};
     const struct msg_attach attach = {.term = replica_status(single->replica).term,
                                       .attachment = attachment,

@@ -7,3 +7,4 @@ foreach(subject turns operations requests scans repairs simulation lint)
   pawl_test(workflow_sizes_${subject}_test SOURCES ${subject}_test.c ROOMS shape trial workflow
     LIBRARIES support_sizes)
 endforeach()
+pawl_heavy(workflow_sizes_scans_test workflow_sizes_operations_test)
