@@ -222,7 +222,7 @@ def case_definitions_and_workflows(test):
                                 'large').json['got']['text']) == 900000)
     too_large = test.write('too-large.json', json.dumps({'text': 'x' * (64 << 20)}))
     _expect(test, 'one that is too large', 2, ['wf', 'start', 'give', '-i', f'@{too_large}'], '',
-            r'more than 67108864 bytes')
+            r'the limit is 67108864')
     _expect(test, 'another namespace is another world', 3, ['-n', 'other', 'wf', 'show', 'one'])
 
 
