@@ -15,7 +15,9 @@ const { Execution } = await load('functions/execution');
 const { FunctionHost } = await load('functions/host');
 const { Journal } = await load('functions/journal');
 const { Warnings } = await load('values');
-const { completed, failed, reportText } = await load('worker/step');
+const { completed, failed, reportParts, reportText: releasedText } = await load('worker/step');
+// The last release's SDK returns a report as one string.
+const reportText = releasedText ?? ((step, ending) => reportParts(step, ending).join(''));
 
 const STOP_MS = 60_000;
 const undo = pawl.step('undo');
