@@ -11,6 +11,7 @@ enum { LIMIT = 1024 };
 
 static bool fails_malloc;
 
+/* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the linker's names */
 void *__real_malloc(size_t size);
 void *__wrap_malloc(size_t size);
 
@@ -26,6 +27,7 @@ void *__wrap_realloc(void *block, size_t size)
 {
     return fails_malloc ? NULL : __real_realloc(block, size);
 }
+/* NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
 
 static struct {
     struct arena own, other;

@@ -92,7 +92,8 @@ static bool path_add(uint64_t path)
         return false;
 
     paths[at] = path;
-    assert(++path_count < PATHS_MAX / 2);
+    path_count++;
+    assert(path_count < PATHS_MAX / 2);
     return true;
 }
 
