@@ -1,12 +1,12 @@
 #include "programs/sql/health.h"
 
+#include "programs/common/exec/serving.h"
 #include "programs/common/monitor/shared_status.h"
-#include "programs/common/shell/session.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
 #include "runtime/prometheus.h"
 
-enum { INTERVAL_MS = 1000, CHECK_TIMEOUT_MS = 5000, PAUSE_MS = 50, LOGIN_ROUNDS = 10 };
+enum { INTERVAL_MS = 1000, CHECK_TIMEOUT_MS = 5000, LOGIN_ROUNDS = 10 };
 
 /* These return the database's time zone, unless it equals UTC now and in six months. */
 static const char *const zone_queries[DIALECT_COUNT] = {
@@ -86,6 +86,8 @@ static void round_run(struct health *health, uint64_t round, struct pawl_diag *p
                       is_usable ? "" : "; taking no steps until this is corrected");
         database->is_up = is_up;
         database->is_usable = is_usable;
+        if (!is_up)
+            serving_wake();
     }
     if (problem->text[0] == '\0' && pawl_whoami(health->pawl, NULL, &cause) != PAWL_OK)
         (void)diag_fail(problem, PAWL_E_NETWORK, "cannot reach pawl: %s", cause.text);
@@ -99,8 +101,8 @@ static void *checks_run(void *self)
         round_run(health, round, &problem);
         (void)probe_set(&health->probe, &problem);
         shared_status_publish(&health->monitor);
-        for (int ms = 0; ms < INTERVAL_MS && health->is_running; ms += PAUSE_MS)
-            pause_ms(PAUSE_MS);
+        const struct timespec next = clock_timespec(clock_monotonic_ms() + INTERVAL_MS);
+        (void)sem_clockwait(&health->stopped, CLOCK_MONOTONIC, &next);
     }
     return NULL;
 }
@@ -160,6 +162,7 @@ enum pawl_error health_open(struct health *health, struct service *service, stru
         TRY(monitor_open(&health->monitor, address, diag));
         log_print("info", "listening on %s", health->monitor.listener.address);
     }
+    (void)sem_init(&health->stopped, 0, 0);
     health->is_running = true;
     if (pthread_create(&health->thread, NULL, checks_run, health) == 0)
         return PAWL_OK;
@@ -173,5 +176,7 @@ void health_close(struct health *health)
     if (!health->is_running)
         return;
     health->is_running = false;
+    (void)sem_post(&health->stopped);
     pthread_join(health->thread, NULL);
+    (void)sem_destroy(&health->stopped);
 }

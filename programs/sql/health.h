@@ -2,6 +2,8 @@
 #ifndef PAWL_SQL_HEALTH_H
 #define PAWL_SQL_HEALTH_H
 
+#include <semaphore.h>
+
 #include "programs/common/monitor/monitor.h"
 #include "programs/sql/service.h"
 
@@ -11,6 +13,7 @@ struct health {
     struct monitor monitor;
     pthread_t thread;
     _Atomic bool is_running;
+    sem_t stopped; /* ends the pause between two rounds */
     struct probe probe;
 };
 

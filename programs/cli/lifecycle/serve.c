@@ -6,6 +6,7 @@
 
 #include "programs/cli/lifecycle/load.h"
 #include "programs/cli/lifecycle/reload.h"
+#include "programs/cli/lifecycle/rest.h"
 #include "programs/cli/process/systemd.h"
 #include "programs/cli/serve/commands.h"
 #include "programs/cli/serve/endpoint.h"
@@ -17,6 +18,24 @@
 static bool is_stop(int number)
 {
     return number == SIGINT || number == SIGTERM;
+}
+
+/* Returns after a signal to stop. */
+static enum pawl_error ticks_run(struct machine *machine, struct reloads *reloads,
+                                 struct rest *rest, const sigset_t *awaited, struct pawl_diag *diag)
+{
+    for (int number = 0; !is_stop(number); number = rest_wait(rest, awaited, machine, reloads)) {
+        if (number == SIGHUP)
+            machine_reload(machine, NULL);
+        const bool had_answered = machine->has_node_answered;
+        TRY(machine_tick(machine, diag));
+        /* Not /readyz: that needs the other machines, which may be started after this one. */
+        if (machine->has_node_answered && !had_answered)
+            systemd_report("READY=1");
+        systemd_beat();
+        reloads_tick(reloads, machine);
+    }
+    return PAWL_OK;
 }
 
 static enum pawl_error run(struct machine *machine, struct reloads *reloads, struct pawl_diag *diag)
@@ -44,17 +63,12 @@ static enum pawl_error run(struct machine *machine, struct reloads *reloads, str
               "running %s; health and metrics are on %s; to administer it, set "
               "PAWL_CONNECTION=%s/pawl.sock",
               plan->self->name, address, plan->data);
-    for (int number = 0; !is_stop(number); number = sigtimedwait(&awaited, NULL, &tick)) {
-        if (number == SIGHUP)
-            machine_reload(machine, NULL);
-        const bool had_answered = machine->has_node_answered;
-        TRY(machine_tick(machine, diag));
-        /* Not /readyz: that needs the other machines, which may be started after this one. */
-        if (machine->has_node_answered && !had_answered)
-            systemd_report("READY=1");
-        systemd_beat();
-        reloads_tick(reloads, machine);
-    }
+
+    struct rest rest;
+    rest_open(&rest, &awaited, plan->data);
+    const enum pawl_error error = ticks_run(machine, reloads, &rest, &awaited, diag);
+    rest_close(&rest);
+    TRY(error);
 
     systemd_report("STOPPING=1");
     reloads_close(reloads);

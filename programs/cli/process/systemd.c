@@ -20,3 +20,8 @@ void systemd_beat(void)
 {
     notify_turn(&notify, clock_monotonic_ms() * 1000);
 }
+
+uint64_t systemd_beat_due_ms(void)
+{
+    return notify_deadline_us(&notify) / 1000 + 1;
+}

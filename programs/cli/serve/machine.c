@@ -819,6 +819,37 @@ enum pawl_error machine_tick(struct machine *machine, struct pawl_diag *diag)
     return PAWL_OK;
 }
 
+static bool is_settled(const struct machine *machine, const struct part *part)
+{
+    if (part->spec == NULL)
+        return part->name[0] == '\0';
+    if (!is_allowed(machine, part))
+        return part->child.pid == 0;
+    if (part->state != PART_READY || !part->has_access)
+        return false;
+    return runs_as_job(part) ? part->child.pid == 0 : is_current(part);
+}
+
+uint64_t machine_due_ms(const struct machine *machine)
+{
+    uint64_t due_ms = machine->inspection_ms < machine->provision_ms ? machine->inspection_ms
+                                                                     : machine->provision_ms;
+    if (machine->status.maintenance != MAINTENANCE_OFF || machine->retirees.count > 0 ||
+        machine->turn.state != TURN_NONE || machine->plan->survey.is_pending)
+        return 0;
+
+    /* A backup becomes due when the wall clock reaches a whole second. */
+    const uint64_t next_second_ms = clock_monotonic_ms() + 1001 - clock_wall_ms() % 1000;
+    for (const struct part *part = machine->parts; part < machine->parts + 2 * (size_t)PARTS_MAX;
+         part++) {
+        if (!is_settled(machine, part))
+            return 0;
+        if (runs_as_job(part) && next_second_ms < due_ms)
+            due_ms = next_second_ms;
+    }
+    return due_ms;
+}
+
 /* The gateway needs statistics and sign-on until it has drained, and all need the node. */
 static unsigned stop_stage(const struct part *part)
 {

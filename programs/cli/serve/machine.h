@@ -84,6 +84,9 @@ MUST_USE enum pawl_error machine_adopt(struct machine *machine, struct plan *pla
 /* Call this every MACHINE_TICK_MS. It may wait for the cluster for a few seconds. Fails only if the
  * node cannot start at all. */
 MUST_USE enum pawl_error machine_tick(struct machine *machine, struct pawl_diag *diag);
+/* Returns the time until which ticks can be omitted, or 0 while something is changing or failing.
+ * The caller must then watch for the events that programs/cli/lifecycle/rest.h lists. */
+uint64_t machine_due_ms(const struct machine *machine);
 /* Returns whether the node's restart was deferred so recently that the node which restarted before
  * it may merely be catching up. */
 bool machine_expects_node_restart(const struct machine *machine);

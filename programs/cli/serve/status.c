@@ -2,6 +2,7 @@
 
 #include <poll.h>
 #include <stdio.h>
+#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include "programs/cli/process/systemd.h"
@@ -139,6 +140,8 @@ static void *probes_run(void *self)
             part_probe(status, part);
             pthread_mutex_lock(&status->mutex);
             struct part_status *current = process_find(status, part->pid);
+            if (current != NULL && current->state != part->state)
+                (void)eventfd_write(status->change_fd, 1);
             if (current != NULL)
                 *current = *part;
             pthread_mutex_unlock(&status->mutex);
@@ -150,7 +153,9 @@ static void *probes_run(void *self)
 enum pawl_error status_open(struct status *status, struct pawl_diag *diag)
 {
     status->health_fd = parts_open();
-    if (status->health_fd < 0 || pthread_mutex_init(&status->mutex, NULL) != 0 ||
+    status->change_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    if (status->health_fd < 0 || status->change_fd < 0 ||
+        pthread_mutex_init(&status->mutex, NULL) != 0 ||
         thread_start_detached(probes_run, status) != 0)
         return diag_fail(diag, PAWL_E_NO_MEMORY, "cannot create a thread or a file in memory");
     return PAWL_OK;

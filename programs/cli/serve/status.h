@@ -27,6 +27,7 @@ struct status {
     struct part_status parts[STATUSES_MAX];
     size_t count;
     int health_fd; /* runtime/parts.h */
+    int change_fd; /* an eventfd, which is raised when a probe changes the state of a part */
     bool is_quiet; /* a part's first readiness is not logged */
     _Atomic bool is_stopping, is_reload_rejected, is_file_outdated;
     _Atomic enum maintenance maintenance;

@@ -18,6 +18,9 @@ enum {
     PROBE_MS = 3000,
 };
 
+/* Ends the main thread's rest. The default action ignores it. */
+#define WAKE_SIGNAL SIGURG
+
 struct server {
     const struct serving *serving;
     struct session session;
@@ -29,7 +32,28 @@ struct server {
     char refused_because[sizeof(struct pawl_diag)];
     char trouble[sizeof(struct pawl_diag)]; /* that people were told last */
     _Atomic bool is_probing;
+    _Atomic uint32_t step_count; /* in their handlers */
 };
+
+/* Signals belong to the process, so it has only one server. */
+static pthread_t main_thread;
+static _Atomic bool is_resting;
+
+void serving_wake(void)
+{
+    if (is_resting && atomic_exchange(&is_resting, false))
+        (void)pthread_kill(main_thread, WAKE_SIGNAL);
+}
+
+static enum pawl_task_state step_run(struct pawl_task *task, void *user)
+{
+    struct server *server = user;
+    server->step_count++;
+    serving_wake();
+    const enum pawl_task_state state = server->serving->handler(task, server->serving->user);
+    server->step_count--;
+    return state;
+}
 
 static void signals_take(sigset_t *awaited)
 {
@@ -133,8 +157,10 @@ static void probe_answered(struct pawl_answer *answer, void *user)
     server->is_probing = false;
 }
 
-static void types_update(const struct serving *serving, struct pawl_worker *worker)
+/* Returns whether the worker is fit for all its types. */
+static bool types_update(const struct serving *serving, struct pawl_worker *worker)
 {
+    bool is_fit = true;
     for (size_t i = 0; serving->can_serve != NULL && serving->types[i] != NULL; i++) {
         const char *type = serving->types[i];
         const bool can_serve = serving->can_serve(serving->user, type);
@@ -143,27 +169,62 @@ static void types_update(const struct serving *serving, struct pawl_worker *work
             log_print("warn", "%s is unreachable; other connectors that reach it get its steps",
                       type);
         assignments_pause(worker, i, !can_serve);
+        is_fit &= can_serve && !is_fallback;
     }
+    return is_fit;
+}
+
+/* Reviews the offer, and returns whether that must be repeated after SERVING_POLL_MS. Otherwise
+ * only serving_wake can announce a change. */
+static bool offer_review(struct server *server, struct pawl_worker *worker, bool may_rest)
+{
+    const struct serving *serving = server->serving;
+    if (serving->can_serve == NULL)
+        return false;
+
+    is_resting = may_rest; /* first, so that no change after the following looks is missed */
+    bool must_poll = !may_rest || server->step_count > 0;
+    must_poll |= !types_update(serving, worker);
+    if (serving->share_of != NULL) {
+        *serving->waiting_count = assignments_review(worker);
+        must_poll |= *serving->waiting_count > 0;
+    }
+
+    if (must_poll)
+        is_resting = false;
+    return must_poll;
+}
+
+static void probe_start(struct server *server)
+{
+    if (server->serving->cluster_error != NULL && !atomic_exchange(&server->is_probing, true) &&
+        pawl_whoami_async(server->session.pawl, PROBE_MS, probe_answered, server, NULL) != PAWL_OK)
+        server->is_probing = false;
 }
 
 static void signal_await(struct server *server, struct pawl_worker *worker)
 {
     const struct serving *serving = server->serving;
-    const uint32_t tick_ms = serving->can_serve != NULL ? SERVING_POLL_MS : PROBE_INTERVAL_MS;
-    const struct timespec tick = clock_timespec(tick_ms);
-    uint64_t waited_ms = 0;
-    int number;
-    do {
-        types_update(serving, worker);
-        if (serving->share_of != NULL)
-            *serving->waiting_count = assignments_review(worker);
-        if (serving->cluster_error != NULL && waited_ms % PROBE_INTERVAL_MS == 0 &&
-            !atomic_exchange(&server->is_probing, true) &&
-            pawl_whoami_async(server->session.pawl, PROBE_MS, probe_answered, server, NULL) !=
-                PAWL_OK)
-            server->is_probing = false;
-        waited_ms += tick_ms;
-    } while ((number = sigtimedwait(&server->awaited, NULL, &tick)) < 0);
+    sigset_t awaited = server->awaited;
+    sigaddset(&awaited, WAKE_SIGNAL);
+    pthread_sigmask(SIG_BLOCK, &awaited, NULL);
+    main_thread = pthread_self();
+
+    int number = -1;
+    for (uint64_t probe_ms = 0; number < 0 || number == WAKE_SIGNAL;) {
+        /* A poll follows each wake-up, so that short steps do not cause one each. */
+        const bool must_poll = offer_review(server, worker, number != WAKE_SIGNAL);
+        const uint64_t now_ms = clock_monotonic_ms();
+        if (now_ms >= probe_ms) {
+            probe_start(server);
+            probe_ms = now_ms + PROBE_INTERVAL_MS;
+        }
+
+        const struct timespec timeout =
+            clock_timespec(must_poll ? SERVING_POLL_MS : probe_ms - now_ms);
+        number = sigtimedwait(&awaited, NULL, &timeout);
+    }
+    is_resting = false;
     server->is_retiring = number == SERVING_RETIRE_SIGNAL;
     if (serving->cluster_error != NULL)
         *serving->cluster_error = PAWL_E_CLOSED;
@@ -172,7 +233,7 @@ static void signal_await(struct server *server, struct pawl_worker *worker)
 static enum exit_code serve(struct server *server, struct pawl_worker *worker)
 {
     struct session *session = &server->session;
-    types_update(server->serving, worker);
+    (void)types_update(server->serving, worker);
     enum pawl_error error = pawl_worker_start(worker, &session->diag);
     if (error != PAWL_OK)
         return session_fail(session, error, NULL);
@@ -209,7 +270,7 @@ static enum pawl_error worker_make(struct server *server, struct pawl_worker **w
     pawl_worker_on_lease_lost(*worker_out, serving_log_lost_lease, NULL);
     pawl_worker_on_refused(*worker_out, worker_refused, server);
     for (const char *const *type = serving->types; *type != NULL && error == PAWL_OK; type++)
-        error = pawl_worker_handle(*worker_out, *type, serving->handler, serving->user, diag);
+        error = pawl_worker_handle(*worker_out, *type, step_run, server, diag);
     TRY(error);
 
     for (size_t i = 0; serving->share_of != NULL && serving->types[i] != NULL; i++)

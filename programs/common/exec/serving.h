@@ -37,6 +37,9 @@ struct serving {
 
 /* A whole command, with the options of `pawl run`. */
 enum exit_code serving_run(const struct arguments *arguments, const struct serving *serving);
+/* `can_serve` and `can_reach` are polled while steps run, and while either returns false. At other
+ * times, call this after a change of their results. Any thread can call it. */
+void serving_wake(void);
 /* For pawl_worker_on_lease_lost. */
 void serving_log_lost_lease(const struct pawl_task *task, const char *detail, void *user);
 

@@ -47,12 +47,13 @@ struct connector {
     struct kept *kept;       /* answers for other steps, the newest first */
     struct kept_lock *locks; /* cache entries that a call is fetching */
     pthread_cond_t unlocked;
+    pthread_cond_t troubled; /* a login was rejected, an outage has begun, or a watch must stop */
 };
 
 #define CONNECTOR_EMPTY                                                                            \
     {                                                                                              \
         .running = RUNNING_LIST_EMPTY, .mutex = PTHREAD_MUTEX_INITIALIZER,                         \
-        .unlocked = PTHREAD_COND_INITIALIZER                                                       \
+        .unlocked = PTHREAD_COND_INITIALIZER, .troubled = PTHREAD_COND_INITIALIZER                 \
     }
 
 /* The latest response to the step's own request, never one to its login. */

@@ -2,6 +2,7 @@
 
 #include <signal.h>
 
+#include "programs/common/exec/serving.h"
 #include "programs/connect/call/login_record.h"
 #include "proto/base/limits.h"
 #include "runtime/clock.h"
@@ -35,8 +36,10 @@ void login_reject(struct login *login, struct call *call, const char *secret)
                         call->detail);
         log_print("warn", "%s; the next login is in %u s, or when the secret's file changes",
                   login->problem.text, (unsigned)delay_s);
+        pthread_cond_broadcast(&call->connector->troubled);
     }
     pthread_mutex_unlock(&call->connector->mutex);
+    serving_wake();
 }
 
 bool login_admit(const struct login *login, struct call *call)
@@ -103,11 +106,24 @@ static void problem_publish(struct login *login)
     login->is_published = login_problem_publish(login->connector, login->type, problem.text);
 }
 
-static void *login_watch(void *self)
+/* A usable login needs nothing more once the cluster knows that it has no problem. */
+static void round_await(struct login *login)
 {
     const struct timespec tick = clock_timespec(TICK_MS);
+    const bool is_cleared = login->is_published && login->published.text[0] == '\0';
+    struct connector *connector = login->connector;
+    (void)nanosleep(&tick, NULL);
+
+    pthread_mutex_lock(&connector->mutex);
+    while (is_cleared && login->is_usable && !login->is_stopping)
+        pthread_cond_wait(&connector->troubled, &connector->mutex);
+    pthread_mutex_unlock(&connector->mutex);
+}
+
+static void *login_watch(void *self)
+{
     struct login *login = self;
-    for (; !login->is_stopping; (void)nanosleep(&tick, NULL)) {
+    for (; !login->is_stopping; round_await(login)) {
         struct call call = {.connector = login->connector,
                             .probed_type = login->type,
                             .outage = login->outage,
@@ -142,8 +158,11 @@ enum pawl_error login_start(struct login *login, struct connector *connector,
 
 void logins_stop(struct login *logins, size_t count, struct connector *connector)
 {
+    pthread_mutex_lock(&connector->mutex);
     for (size_t i = 0; i < count; i++)
         logins[i].is_stopping = true;
+    pthread_cond_broadcast(&connector->troubled);
+    pthread_mutex_unlock(&connector->mutex);
     running_end_by(&connector->running, ending_now_ms());
     for (size_t i = 0; i < count; i++) {
         if (logins[i].has_thread)

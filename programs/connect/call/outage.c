@@ -4,10 +4,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "programs/common/exec/serving.h"
 #include "runtime/clock.h"
 #include "runtime/log.h"
 
-enum { TICK_MS = 100, PROBE_TICKS = 10 };
+enum { PROBE_INTERVAL_MS = 1000 };
 
 void outage_note(struct call *call, const char *host, const char *port, bool is_direct)
 {
@@ -19,8 +20,10 @@ void outage_note(struct call *call, const char *host, const char *port, bool is_
     snprintf(outage->place.host, sizeof outage->place.host, "%s", host);
     outage->place.port = (uint16_t)strtoul(port, NULL, 10);
     outage->place.is_direct = is_direct;
-    pthread_mutex_unlock(&call->connector->mutex);
     outage->is_on = true;
+    pthread_cond_broadcast(&call->connector->troubled);
+    pthread_mutex_unlock(&call->connector->mutex);
+    serving_wake();
 }
 
 static void probe_run(struct outages *outages, struct outage *outage)
@@ -42,16 +45,37 @@ static void probe_run(struct outages *outages, struct outage *outage)
     arena_done(&call.arena);
 }
 
+static bool is_any_on(const struct outages *outages)
+{
+    for (size_t i = 0; i < RESOURCES_MAX; i++)
+        if (outages->at[i].is_on)
+            return true;
+    return false;
+}
+
+/* Waits for an outage, and then for one interval. Returns false if the thread must stop. */
+static bool probe_await(struct outages *outages)
+{
+    struct connector *connector = outages->connector;
+    pthread_mutex_lock(&connector->mutex);
+    while (!outages->is_stopping && !is_any_on(outages))
+        pthread_cond_wait(&connector->troubled, &connector->mutex);
+
+    const struct timespec due = clock_timespec(clock_monotonic_ms() + PROBE_INTERVAL_MS);
+    while (!outages->is_stopping && pthread_cond_clockwait(&connector->troubled, &connector->mutex,
+                                                           CLOCK_MONOTONIC, &due) == 0)
+        continue;
+    pthread_mutex_unlock(&connector->mutex);
+    return !outages->is_stopping;
+}
+
 static void *outages_watch(void *self)
 {
-    const struct timespec tick = clock_timespec(TICK_MS);
     struct outages *outages = self;
-    for (uint64_t ticks = 0; !outages->is_stopping; ticks++) {
-        for (size_t i = 0; i < RESOURCES_MAX && ticks % PROBE_TICKS == 0; i++)
+    while (probe_await(outages))
+        for (size_t i = 0; i < RESOURCES_MAX; i++)
             if (outages->at[i].is_on && !outages->is_stopping)
                 probe_run(outages, &outages->at[i]);
-        (void)nanosleep(&tick, NULL);
-    }
     return NULL;
 }
 
@@ -68,8 +92,13 @@ enum pawl_error outages_start(struct outages *outages, struct pawl_diag *diag)
 
 void outages_stop(struct outages *outages)
 {
+    if (!outages->has_thread)
+        return;
+
+    pthread_mutex_lock(&outages->connector->mutex);
     outages->is_stopping = true;
-    if (outages->has_thread)
-        pthread_join(outages->thread, NULL);
+    pthread_cond_broadcast(&outages->connector->troubled);
+    pthread_mutex_unlock(&outages->connector->mutex);
+    pthread_join(outages->thread, NULL);
     outages->has_thread = false;
 }

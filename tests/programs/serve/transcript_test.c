@@ -13,6 +13,7 @@
 #include "programs/common/resources/excerpt.h"
 #include "programs/common/shell/text_file.h"
 #include "proto/text/json.h"
+#include "runtime/clock.h"
 #include "runtime/parts.h"
 #include "tests/programs/serve/directory.h"
 #include "tests/programs/serve/fakes.h"
@@ -46,10 +47,11 @@ static void machine_forget(void)
         close(reload_client);
     reload_client = 0;
 
-    /* A supervisor keeps its lock and its file of health until the process exits. */
+    /* A supervisor keeps its lock and the descriptors of its status until the process exits. */
     struct stat file;
     for (int fd = first_free_fd; fd < first_free_fd + 8; fd++)
-        if (fstat(fd, &file) == 0 && (S_ISDIR(file.st_mode) || fd == machine.status.health_fd))
+        if (fstat(fd, &file) == 0 && (S_ISDIR(file.st_mode) || fd == machine.status.health_fd ||
+                                      fd == machine.status.change_fd))
             close(fd);
     plan_free(machine.plan);
 
@@ -253,6 +255,15 @@ static void ticks_run(char *delays)
     }
 }
 
+static void rest_show(void)
+{
+    const uint64_t due_ms = machine_due_ms(&machine), now_ms = clock_monotonic_ms();
+    if (due_ms > now_ms)
+        RECORD("rests for %llu ms", (unsigned long long)(due_ms - now_ms));
+    else
+        RECORD("keeps ticking");
+}
+
 /* Reads the health of the parts as the node does. */
 static void health_show(void)
 {
@@ -319,6 +330,7 @@ static void command_run(const char *verb, char *text)
     COMMAND("ask", reload_ask())
     COMMAND("off", machine_forget())
     COMMAND("tick", ticks_run(text))
+    COMMAND("rest", rest_show())
     COMMAND("drain", RECORD("%s", machine_drain(&machine) ? "drained" : "draining"))
     COMMAND("abort", machine_kill(&machine))
     COMMAND("probe", fake_thread_round(THREAD_PROBES))
