@@ -41,8 +41,7 @@ func decodeResponse(url string, response *http.Response, body []byte, a attempt,
 	isSuccess := response.StatusCode/100 == 2
 	switch {
 	case isSuccess && a.members != nil:
-		if hasMembers(body, a.members) && (out == nil || decodeBody(body, out) == nil) &&
-			(a.isValid == nil || a.isValid()) {
+		if decodeMembers(body, a.members, out) && (a.isValid == nil || a.isValid()) {
 			return nil
 		}
 	case isSuccess && isFromGateway(response):
@@ -83,27 +82,51 @@ func isFromGateway(response *http.Response) bool {
 	return response.Header.Get("Pawl-Api") != ""
 }
 
-// hasMembers reports whether body is a JSON object with these members. Only "next" may be null.
-func hasMembers(body []byte, names []string) bool {
-	var found uint
-	note := func(name, value []byte) {
-		for i, wanted := range names {
-			if string(name) == wanted && (string(value) != "null" || wanted == "next") {
-				found |= 1 << i
-			}
+// memberSet notes which of the wanted members an object has. Only "next" may be null.
+type memberSet struct {
+	wanted []string
+	found  uint
+}
+
+// note takes a name, and a text that starts with its value.
+func (m *memberSet) note(name, value []byte) {
+	for i, wanted := range m.wanted {
+		if string(name) == wanted && (!bytes.HasPrefix(value, []byte("null")) || wanted == "next") {
+			m.found |= 1 << i
 		}
 	}
-	s := scanner{text: bytes.TrimSpace(body)}
-	if s.object(func(name []byte) { note(name, s.raw()) }); s.failed || len(s.text) > 0 {
+}
+
+func (m *memberSet) isComplete() bool { return m.found == 1<<len(m.wanted)-1 }
+
+// hasMembers reports whether body is a JSON object with these members.
+func hasMembers(body []byte, names []string) bool {
+	set := memberSet{wanted: names}
+	s := scanner{text: bytes.TrimSpace(body), members: &set}
+	if s.object(func([]byte) { s.raw() }); !s.isDone() {
 		var members map[string]json.RawMessage
 		if json.Unmarshal(body, &members) != nil || members == nil {
 			return false
 		}
+		set.found = 0 // The scanner may have taken a space for a value.
 		for name, value := range members {
-			note([]byte(name), value)
+			set.note([]byte(name), value)
 		}
 	}
-	return found == 1<<len(names)-1
+	return set.isComplete()
+}
+
+// decodeMembers is hasMembers and decodeBody. It reads a scannable response only once.
+func decodeMembers(body []byte, names []string, out any) bool {
+	if response, ok := out.(scannable); ok {
+		reflect.ValueOf(out).Elem().SetZero()
+		set := memberSet{wanted: names}
+		s := scanner{text: bytes.TrimSpace(body), members: &set}
+		if response.scan(&s); s.isDone() {
+			return set.isComplete()
+		}
+	}
+	return hasMembers(body, names) && (out == nil || decodeBody(body, out) == nil)
 }
 
 func decodeBody(body []byte, out any) error {

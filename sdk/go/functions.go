@@ -16,6 +16,7 @@ const deployInterval = time.Second
 
 func init() {
 	bridge.Encode, bridge.Decode = encode, decodePayload
+	bridge.DecodeChecked = func(data []byte, out any) error { return decodeChecked(data, out, "") }
 	bridge.EncodeRepaired, bridge.ErrInvalidString = encodeRepaired, errInvalidString
 	bridge.Problem, bridge.DataOf = problemOf, dataOf
 	bridge.FollowContinuations = func(workflow any) { workflow.(*Workflow).canContinue = true }

@@ -64,7 +64,15 @@ var needsNumbers sync.Map
 func decodePayload(data []byte, out any) error { return decodeShaped(data, out, "") }
 
 // decodeShaped is decodePayload with the shape of a generated handle.
-func decodeShaped(data []byte, out any, shape string) (err error) {
+func decodeShaped(data []byte, out any, shape string) error {
+	if shape == "" && exact.DecodeExpected(data, out) {
+		return nil
+	}
+	return decodeChecked(data, out, shape)
+}
+
+// decodeChecked is decodeShaped without its first attempt.
+func decodeChecked(data []byte, out any, shape string) (err error) {
 	kind := reflect.TypeOf(out)
 	if kind != nil && kind.Kind() == reflect.Pointer {
 		if data, err = exact.Incoming(data, kind.Elem(), shape); err != nil {

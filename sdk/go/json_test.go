@@ -170,6 +170,21 @@ func TestTheScannerAgreesWithEncodingJSON(t *testing.T) {
 	agree[reportsResponse](t, `{"results":[{"retryable": true}]}`, false)
 }
 
+func TestOnlyTheOutermostMembersIdentifyAnAnswer(t *testing.T) {
+	for body, want := range map[string]bool{
+		`{"steps":[],"revoked":[],"leaseMs":1}`:                 true,
+		`{"steps": [], "revoked": [], "leaseMs": 1}`:            true,
+		`{"steps":[{"revoked":[]}],"leaseMs":1}`:                false,
+		`{"steps":[],"revoked":null,"leaseMs":1}`:               false,
+		`{"steps":[],"revoked": null,"leaseMs":1}`:              false,
+		`{"steps":[],"revoked":[],"leaseMs":1,"other":{"a":[1}`: false,
+	} {
+		if got := decodeMembers([]byte(body), pollMembers, new(pollResponse)); got != want {
+			t.Errorf("%s: got %v", body, got)
+		}
+	}
+}
+
 func TestAnEmbeddedMapGetsOnlyTheOtherMembers(t *testing.T) {
 	type price struct {
 		Cents int64 `json:"cents"`

@@ -178,8 +178,9 @@ func (r *executeResponse) scan(s *scanner) {
 // encoding/json. It reads only compact text, and gives up at anything unusual; the caller then uses
 // encoding/json. It does not validate the values that it skips.
 type scanner struct {
-	text   []byte // not yet read
-	failed bool
+	text    []byte // not yet read
+	failed  bool
+	members *memberSet // optionally notes those of the outermost object
 }
 
 // scannable is a response that a scanner can read. It must copy the text that it keeps.
@@ -189,8 +190,10 @@ type scannable interface{ scan(s *scanner) }
 func scan(body []byte, out scannable) bool {
 	s := scanner{text: bytes.TrimSpace(body)}
 	out.scan(&s)
-	return !s.failed && len(s.text) == 0
+	return s.isDone()
 }
+
+func (s *scanner) isDone() bool { return !s.failed && len(s.text) == 0 }
 
 func (s *scanner) fail() { s.text, s.failed = nil, true }
 
@@ -228,9 +231,13 @@ func (s *scanner) array(item func()) { s.sequence('[', ']', item) }
 
 // object calls member, which must read one value, for each member.
 func (s *scanner) object(member func(name []byte)) {
+	set := s.members
+	s.members = nil
 	s.sequence('{', '}', func() {
 		name := s.plain()
-		s.expect(':')
+		if s.expect(':'); set != nil {
+			set.note(name, s.text)
+		}
 		member(name)
 	})
 }

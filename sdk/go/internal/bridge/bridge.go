@@ -55,6 +55,9 @@ var (
 	Decode  func(data []byte, out any) error
 	Problem func(err error) []byte
 
+	// DecodeChecked is Decode for a caller whose exact.DecodeExpected has failed.
+	DecodeChecked func(data []byte, out any) error
+
 	// EncodeRepaired replaces invalid UTF-8, for which Encode returns ErrInvalidString.
 	EncodeRepaired   func(value any) ([]byte, error)
 	ErrInvalidString error

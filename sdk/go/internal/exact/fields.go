@@ -34,6 +34,7 @@ type layout struct {
 	isGenerated bool
 	isOpaque    bool // the type has a handwritten method that decodes it
 	hasOddNames bool // the type has a generated one, which matches names exactly
+	ignoresCase bool // a field matches names in any case, whatever the decoder's options
 
 	encodesItself bool // the type has a handwritten method that encodes it
 }
@@ -65,6 +66,7 @@ func (l *layout) addFields(kind reflect.Type, outer []int) (embedded []field) {
 		f := field{kind: member.Type, index: slices.Concat(outer, member.Index)}
 		f.name, _, _ = strings.Cut(tag, ",")
 		f.omitsZero = hasOption(member, "omitzero")
+		l.ignoresCase = l.ignoresCase || hasOption(member, "case:ignore")
 		if inner, _ := indirect(member.Type); IsEmbedded(member) && inner.Kind() == reflect.Struct {
 			embedded = append(embedded, field{kind: inner, index: f.index})
 			continue

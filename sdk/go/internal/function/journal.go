@@ -15,6 +15,8 @@ const (
 	commandsMax   = 512
 	stateBytesMax = 16_384
 	turnBytesMax  = 900_000
+	// Typical of a turn apart from its events.
+	turnMembersBytes = 160
 )
 
 // journal is an execution, and its position among the turns of its run.
@@ -148,15 +150,19 @@ func marshal(value any) []byte {
 	return text
 }
 
-// marshalCommand appends the arguments as they are, because encoding/json would parse them again.
-func marshalCommand(command Event) []byte {
+// appendCommand appends the arguments as they are, because encoding/json would parse them again.
+func appendCommand(text []byte, command Event) []byte {
+	const name = `,"arguments":`
 	arguments := command.Arguments
 	command.Arguments = nil
-	text := marshal(&command)
+	others := marshal(&command)
 	if len(arguments) == 0 {
-		return text
+		return append(text, others...)
 	}
-	return slices.Concat(text[:len(text)-1], []byte(`,"arguments":`), arguments, []byte("}"))
+
+	text = slices.Grow(text, len(others)+len(name)+len(arguments)+len(","))
+	text = append(append(text, others[:len(others)-1]...), name...)
+	return append(append(text, arguments...), '}')
 }
 
 func (d *draft) addInput(input *Event, isOwn bool) {
@@ -175,15 +181,15 @@ func (d *draft) addInput(input *Event, isOwn bool) {
 // pack moves commands into a turn while it has space. The first command always fits.
 func (j *journal) pack(d *draft) error {
 	for ; len(j.unsent) > 0; j.unsent = j.unsent[1:] {
-		text := marshalCommand(*j.unsent[0])
-		if d.commands == commandsMax || (d.commands > 0 && len(d.events)+len(text) > turnBytesMax) {
+		events := appendCommand(d.events, *j.unsent[0])
+		if d.commands == commandsMax || (d.commands > 0 && len(events) > turnBytesMax) {
 			return nil
 		}
-		if err := j.execution.checkSize(j.unsent[0], len(text)); err != nil {
+		if err := j.execution.checkSize(j.unsent[0], len(events)-len(d.events)); err != nil {
 			j.isAhead = true
 			return err
 		}
-		d.events = append(append(d.events, text...), ',')
+		d.events = append(events, ',')
 		d.commands++
 	}
 	j.unsent = nil // An empty slice would keep the commands alive.
@@ -191,8 +197,9 @@ func (j *journal) pack(d *draft) error {
 }
 
 func (j *journal) text(d *draft) []byte {
-	text := fmt.Appendf(make([]byte, 0, len(d.events)+96), `{"number":%d,"previous":%q,"events":[%s]`,
-		j.turn+1, j.fence, bytes.TrimSuffix(d.events, []byte(",")))
+	text := make([]byte, 0, len(d.events)+turnMembersBytes)
+	text = fmt.Appendf(text, `{"number":%d,"previous":%q,"events":[`, j.turn+1, j.fence)
+	text = append(append(text, bytes.TrimSuffix(d.events, []byte(","))...), ']')
 
 	if j.signals == nil || len(j.signals) != len(d.signals) || !containsAll(j.signals, d.signals) {
 		j.signals, text = d.signals, fmt.Appendf(text, `,"signals":%s`, marshal(d.signals))

@@ -23,6 +23,7 @@ import (
 	"strings"
 	"unicode"
 
+	"pawl.example/pawl/internal/bridge"
 	"pawl.example/pawl/internal/exact"
 )
 
@@ -233,9 +234,11 @@ func areSimilar(one, other string) bool {
 }
 
 // Receive decodes the input, a result or a message for the function. The subject names it.
-func Receive[Value any](e *Execution, subject string, data json.RawMessage) (Value, error) {
-	value, err := Decode[Value](data)
-	if err == nil {
+func Receive[Value any](e *Execution, subject string, data json.RawMessage) (value Value, err error) {
+	if exact.DecodeExpected(orNull(data), &value) {
+		return value, nil
+	}
+	if err = bridge.DecodeChecked(orNull(data), &value); err == nil {
 		e.CheckReceived(subject, &value, data)
 	}
 	return value, err

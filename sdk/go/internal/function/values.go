@@ -90,11 +90,15 @@ func ResultTraits[Result any](e *Execution) *exact.Traits {
 
 // Decode decodes a value, which is null if it is absent.
 func Decode[Value any](data json.RawMessage) (value Value, err error) {
-	if len(data) == 0 {
-		data = json.RawMessage("null")
-	}
-	err = bridge.Decode(data, &value)
+	err = bridge.Decode(orNull(data), &value)
 	return value, err
+}
+
+func orNull(data json.RawMessage) json.RawMessage {
+	if len(data) == 0 {
+		return json.RawMessage("null")
+	}
+	return data
 }
 
 // checkedTypes maps a reflect.Type to the result of CheckType.
