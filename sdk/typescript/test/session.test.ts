@@ -44,7 +44,7 @@ function start() {
     },
     async complete(fence: string, members = '', turn?: string) {
       const ending = { outcome: 'completed', members, turn } as const;
-      service.receive({ kind: 'ended', fence, ending });
+      service.receive({ kind: 'ended', fence, ending, arePeersDue: false });
       await setImmediate();
     },
   };

@@ -2,7 +2,7 @@
  * The port between the handlers' thread and the session thread, which all workers of a process share.
  *
  * A message wakes the other thread, and what arrives in one message leaves in one request to each
- * gateway. The messages of all workers therefore travel together, and in order.
+ * gateway. The messages of all workers therefore travel together if they can, and in order.
  */
 import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
 

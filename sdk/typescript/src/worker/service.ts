@@ -12,7 +12,7 @@ import { Gateways, Retries } from '../gateways.js';
 import type { ConnectionOptions } from '../node/options.js';
 import { nodePlatform } from '../node/transport.js';
 import { codesOf, sleep } from '../platform.js';
-import { Exchange } from './exchange.js';
+import { type Batch, Exchange } from './exchange.js';
 import type { Progress } from './progress.js';
 import type { EncodedEnding } from './reports.js';
 import { type Polled, Session, type SessionOptions } from './session.js';
@@ -20,6 +20,8 @@ import { Watchdog, type WatchdogOptions } from './watchdog.js';
 
 const DELIVERY_CHECK_MS = 10;
 const RECOVERY_CHECK_MS = 100;
+/** The longest time that reports wait for those of other workers, whose handlers may block. */
+const PEERS_WAIT_MS = 3;
 
 export interface ServiceOptions extends SessionOptions, Pick<ConnectionOptions, 'tls' | 'agent'> {
   urls: string[];
@@ -31,7 +33,8 @@ export interface ServiceOptions extends SessionOptions, Pick<ConnectionOptions, 
 }
 
 export type ToService =
-  | { kind: 'ended'; fence: string; ending: EncodedEnding }
+  // `arePeersDue` means that other workers are about to start their handlers.
+  | { kind: 'ended'; fence: string; ending: EncodedEnding; arePeersDue: boolean }
   | { kind: 'progress'; fence: string; progress: Progress }
   | { kind: 'chunk'; fence: string; chunk: string }
   | { kind: 'save'; fence: string; sequence: number; value: string }
@@ -263,12 +266,12 @@ export class Service {
 export class Services {
   readonly #all = new Map<number, Service>();
   readonly #exchange: Exchange<FromService, ToServices>;
+  readonly #unread: Batch<ToServices>[] = [];
+  #timer: NodeJS.Timeout | undefined;
 
   constructor(port: MessagePort) {
     // A batch has what all gateways have answered in one iteration of the event loop.
-    this.#exchange = new Exchange(port, setImmediate, (batch) => {
-      for (const [id, message] of batch) this.#receive(id, message);
-    });
+    this.#exchange = new Exchange(port, setImmediate, (batch) => this.#collect(batch));
   }
 
   open(id: number, options: ServiceOptions): void {
@@ -283,6 +286,20 @@ export class Services {
 
     // An unhandled rejection would end the thread, and with it the other workers.
     run().catch((error: unknown) => post({ kind: 'crashed', error: error as Error }));
+  }
+
+  /** Reports that are read together share a request, which costs the cluster less. */
+  #collect(batch: Batch<ToServices>): void {
+    this.#unread.push(batch);
+    const last = batch.at(-1)?.[1];
+    if (last?.kind !== 'ended' || !last.arePeersDue) return this.#read();
+    this.#timer ??= setTimeout(() => this.#read(), PEERS_WAIT_MS);
+  }
+
+  #read(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    for (const [id, message] of this.#unread.splice(0).flat()) this.#receive(id, message);
   }
 
   #receive(id: number, message: ToServices): void {

@@ -1,4 +1,5 @@
 /** Starts the session thread with the first worker of a process, and ends it with the last. */
+import timers from 'node:timers';
 import { MessageChannel, type MessagePort, SHARE_ENV, Worker as Thread } from 'node:worker_threads';
 
 import { type Batch, Exchange } from './exchange.js';
@@ -12,6 +13,9 @@ import {
 } from './service.js';
 import { SESSION_SOURCE } from './session-source.js';
 import type { Ending } from './step.js';
+
+/** Read now, before a test can install fake timers. */
+const { setImmediate } = timers;
 
 export interface Listener {
   receive(message: FromService): void;
@@ -31,12 +35,12 @@ export interface Link {
 }
 
 /** The workers on one port. */
-class Workers {
+export class Workers {
   readonly #listeners = new Map<number, Listener>();
   readonly #exchange: Exchange<ToServices, FromService>;
   readonly #stop: () => Promise<unknown> | void;
-  /** The workers that advance after the current batch. */
-  #due: Listener[] = [];
+  /** The workers that have received a message, and have yet to advance. */
+  readonly #due = new Set<Listener>();
   #lastId = 0;
 
   /** `stop` is called when the last worker has closed its link. */
@@ -62,7 +66,8 @@ class Workers {
       send: (message) => exchange.send(id, message),
       end: (fence, given) => {
         const ending = encoded(given);
-        exchange.queue(id, { kind: 'ended', fence, ending }, [ending.members, ending.turn]);
+        const message = { kind: 'ended', fence, ending, arePeersDue: this.#due.size > 0 } as const;
+        exchange.queue(id, message, [ending.members, ending.turn]);
       },
       receiveNext: () => exchange.receiveNext(),
       close: async () => {
@@ -78,17 +83,18 @@ class Workers {
   }
 
   #receive(batch: Batch<FromService>): void {
-    // A worker that advances reads further batches. Their workers then join the loop below.
-    const isNested = this.#due.length > 0;
-    try {
-      for (const [id, message] of batch) {
-        const listener = this.#listeners.get(id);
-        listener?.receive(message);
-        if (listener) this.#due.push(listener);
-      }
-      if (!isNested) for (const listener of this.#due) listener.advance();
-    } finally {
-      if (!isNested) this.#due = [];
+    for (const [id, message] of batch) {
+      const listener = this.#listeners.get(id);
+      if (!listener) continue;
+      listener.receive(message);
+      if (this.#due.has(listener)) continue;
+
+      // Between two immediates, finished steps report. The next worker's handler may block the loop.
+      this.#due.add(listener);
+      setImmediate(() => {
+        this.#due.delete(listener);
+        listener.advance();
+      });
     }
   }
 }
