@@ -232,6 +232,44 @@ static const char *newest_workflow(void)
                         driven.handouts[driven.handout_count - 1].handout.workflow_id);
 }
 
+#define WITH_TEAM                                                                                  \
+    DRIVER_HEAD("fn", "2.0.0", ", metadata: { pawl: { attributes: { team: '${ .team }' } } }")     \
+    "do: [ { function: { call: pawl.code, with: {} } } ]\n"
+
+static void a_continuation_stops_if_its_input_gives_no_attributes(void **)
+{
+    turn("w", START COMMAND("'child', 'id': 1, 'workflow': 'fn'"), "");
+    const char *child = newest_workflow();
+    driver_deploy(WITH_TEAM);
+    driver_start("fn", "top", "{}");
+
+    const char *const ids[] = {"top", child};
+    for (size_t i = 0; i < 2; i++) {
+        turn(ids[i], START COMMAND("'continue', 'value': {'team': 'a'}"), "");
+        assert_json(driver_show(ids[i], ".attributes"), "{'team':'a'}");
+
+        signal_send(ids[i], "a", (struct msg_publish){});
+        turn(ids[i], START CONTINUE, "");
+        assert_incident(ids[i], "'attributes'");
+        assert_string_equal(offered(ids[i]), "none");
+
+        const struct msg_control accept = {.act = CONTROL_RETRY, .accepts_doubt = true};
+        assert_int_equal(driver_control(ids[i], accept), PAWL_OK);
+        assert_json(driver_show(ids[i], "[.attributes, .pendingEvents[].id]"), "[null,'a']");
+        turn(ids[i], START RETURN(4), "");
+    }
+    assert_string_equal(offered("w"), "result 1");
+}
+
+static void an_older_cluster_continues_without_the_attributes(void **)
+{
+    driven.level = OLDEST_LEVEL;
+    driver_deploy(WITH_TEAM);
+    turn("w", START CONTINUE, "");
+    assert_json(driver_show("w", "[.version, .attributes]"), "['2.0.0',null]");
+    assert_string_equal(offered("w"), "start");
+}
+
 static void a_retry_reaches_a_child_that_has_continued(void **state)
 {
     (void)state;
@@ -314,6 +352,8 @@ int main(void)
         FUNCTION_TEST(a_skipped_signal_can_be_sent_again_to_a_continuation),
         FUNCTION_TEST(a_continuation_with_compensations_is_an_incident),
         FUNCTION_TEST(a_parent_follows_the_continuations_of_its_child),
+        FUNCTION_TEST(a_continuation_stops_if_its_input_gives_no_attributes),
+        FUNCTION_TEST(an_older_cluster_continues_without_the_attributes),
         FUNCTION_TEST(a_retry_reaches_a_child_that_has_continued),
         FUNCTION_TEST(a_schedule_waits_for_the_continuations_of_its_run),
         FUNCTION_TEST(a_reply_follows_a_signal_with_start_to_the_next_run),

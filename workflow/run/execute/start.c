@@ -447,6 +447,12 @@ static enum pawl_error run_name(struct decide *decide, const struct target *targ
                            &schema_workflow_row, &row, id128_is_none(target->before));
 }
 
+static enum pawl_error setting_hold(struct decide *decide, struct run *run, const char *setting)
+{
+    return wf_start_hold(
+        decide, run, (struct doubt){.check = DOUBT_UNFIT_INPUT, .argument = bytes_string(setting)});
+}
+
 /* `error` is that of computing the setting from the input. */
 static enum pawl_error setting_check(struct decide *decide, struct run *run, const char *setting,
                                      enum pawl_error error)
@@ -455,10 +461,7 @@ static enum pawl_error setting_check(struct decide *decide, struct run *run, con
         return error;
     if (run->reliving != NULL) /* the original has started without it */
         return PAWL_OK;
-    if (!wf_start_is_unattended(decide, run))
-        return error;
-    return wf_start_hold(
-        decide, run, (struct doubt){.check = DOUBT_UNFIT_INPUT, .argument = bytes_string(setting)});
+    return wf_start_is_unattended(decide, run) ? setting_hold(decide, run, setting) : error;
 }
 
 enum pawl_error wf_run_enter(struct decide *decide, struct run *run)
@@ -617,10 +620,13 @@ enum pawl_error wf_run_succeed(struct decide *decide, const struct succession *s
     const struct bytes input = start_of(decide)->input;
     TRY(wf_value_receive(decide, run, input, &run->row.input));
     run->row.priority = start_of(decide)->priority;
-    /* After a migration the input may not suit the attributes, which must not lose the signals. */
+    /* The input may not suit the attributes. A rejection would lose the signals and the end of the
+     * earlier run, so the run is held, even if a parent awaits it. */
     const enum pawl_error error = wf_attributes_give(decide, run, input, bytes_of(NULL, 0));
     if (error != PAWL_E_INVALID && error != PAWL_E_LIMIT)
         TRY(error);
+    else if (decide->context->level >= LEVEL_KEPT_STARTS)
+        TRY(setting_hold(decide, run, "attributes"));
     wf_token_enter(run->tokens, 0, run->row.input);
     const struct journal_event started = {
         .kind = EV_WORKFLOW_STARTED, .value_number = run->row.input, .value = input};
