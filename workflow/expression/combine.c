@@ -108,7 +108,7 @@ static bool operate_sides(struct work *work, const struct node *node, struct dat
     (void)input;
     const struct datum left = operands[1], right = operands[0];
     if (!(node->is_in_place
-              ? operate_add_in_place(work, left, right, output_out)
+              ? operate_in_place(work, (enum operation)node->operation, left, right, output_out)
               : operate(work, (enum operation)node->operation, left, right, output_out)))
         return false;
     if (datum_is_number(left) && datum_is_number(right))

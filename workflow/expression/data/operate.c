@@ -1,5 +1,7 @@
 #include "workflow/expression/data/operate.h"
 
+#include <assert.h>
+
 #include "workflow/expression/data/failure.h"
 #include "workflow/expression/data/large.h"
 #include "workflow/expression/data/number.h"
@@ -87,17 +89,6 @@ bool operate_add_within(struct work *work, struct datum a, struct datum b, uint3
                                     : operate_add(work, a, b, sum_out);
 }
 
-bool operate_add_in_place(struct work *work, struct datum state, struct datum b,
-                          struct datum *sum_out)
-{
-    const uint32_t edit = both(state, b, DATUM_OBJECT) ? datum_fold_edit(work, state, b) : 0;
-    if (!operate_add_within(work, state, b, edit, sum_out))
-        return false;
-
-    sum_out->is_accumulator = datum_is_owned(*sum_out, edit);
-    return true;
-}
-
 static bool is_member(struct work *work, struct datum array, struct datum element,
                       bool *is_member_out)
 {
@@ -160,9 +151,9 @@ static bool repeat(struct work *work, struct datum string, struct datum times,
 }
 
 /* Objects within objects are merged, everything else of b replaces what a has. */
-static bool merge(struct work *work, struct datum a, struct datum b, struct datum *merged_out)
+static bool merge(struct work *work, struct datum a, struct datum b, uint32_t edit,
+                  struct datum *merged_out)
 {
-    const uint32_t edit = ++work->edit_count;
     struct datum merged = a;
     if (!datum_open(work, b, &b))
         return false;
@@ -175,7 +166,7 @@ static bool merge(struct work *work, struct datum a, struct datum b, struct datu
             return false;
         if (datum_apparent_kind(old) == DATUM_OBJECT && !work_may_read_alike(work, old, value))
             return false;
-        if (both(old, value, DATUM_OBJECT) && !merge(work, old, value, &value))
+        if (both(old, value, DATUM_OBJECT) && !merge(work, old, value, ++work->edit_count, &value))
             return false;
         if (!datum_object_edit(work, &merged, key, value, edit))
             return false;
@@ -195,7 +186,7 @@ static bool multiply(struct work *work, struct datum a, struct datum b, struct d
     if (datum_is_number(a) && b.kind == DATUM_STRING)
         return repeat(work, b, a, product_out);
     if (both(a, b, DATUM_OBJECT))
-        return merge(work, a, b, product_out);
+        return merge(work, a, b, ++work->edit_count, product_out);
     return work_fail(work, "%v and %v cannot be multiplied", &a, &b);
 }
 
@@ -307,4 +298,23 @@ bool operate(struct work *work, enum operation operation, struct datum left, str
         return true;
     }
     return false;
+}
+
+bool operate_in_place(struct work *work, enum operation operation, struct datum state,
+                      struct datum b, struct datum *result_out)
+{
+    assert(operation == OPERATE_ADD || operation == OPERATE_MULTIPLY);
+    const uint32_t edit = both(state, b, DATUM_OBJECT) ? datum_fold_edit(work, state, b) : 0;
+    bool is_done;
+    if (operation == OPERATE_ADD)
+        is_done = operate_add_within(work, state, b, edit, result_out);
+    else if (both(state, b, DATUM_OBJECT))
+        is_done = merge(work, state, b, edit, result_out);
+    else
+        is_done = multiply(work, state, b, result_out);
+    if (!is_done)
+        return false;
+
+    result_out->is_accumulator = datum_is_owned(*result_out, edit);
+    return true;
 }

@@ -40,9 +40,10 @@ static const char *replacement_of(const struct node *node)
                                                                 : "_modify_in_place";
 }
 
-static bool is_sum_with_input(const struct node *node)
+static bool is_join_with_input(const struct node *node)
 {
-    return node->kind == NODE_OPERATE && node->operation == OPERATE_ADD &&
+    return node->kind == NODE_OPERATE &&
+           (node->operation == OPERATE_ADD || node->operation == OPERATE_MULTIPLY) &&
            node->child[1]->kind == NODE_IDENTITY;
 }
 
@@ -71,13 +72,13 @@ static bool is_linear(const struct node *node)
         if (!is_linear(node->child[i]))
             return false;
     return first_stage(node) < node->count || node->kind == NODE_IDENTITY ||
-           is_sum_with_input(node) || is_setpath(node) || replacement_of(node) != nullptr;
+           is_join_with_input(node) || is_setpath(node) || replacement_of(node) != nullptr;
 }
 
 /* An inner `reduce` has already had its own update rewritten. */
 static bool stages_rewrite(struct node *node, internal_getter get, void *compiler)
 {
-    node->is_in_place = node->kind == NODE_REDUCE || is_sum_with_input(node);
+    node->is_in_place = node->kind == NODE_REDUCE || is_join_with_input(node);
     if (is_setpath(node))
         node->native = fold_set;
     if (replacement_of(node) != nullptr) {

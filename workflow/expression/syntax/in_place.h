@@ -5,9 +5,10 @@
  * An edit may change the stores that it has made while nothing else can reach them (data/datum.h).
  * Here one edit lasts for all iterations. That needs two things:
  *
- * 1. The update is *linear*: it consists of assignments, `setpath`, `. + VALUE` and `.`, combined
- *    by pipes, `if` and `as`. Each stage then takes the state from the one before it. Only these
- *    stages look at `is_accumulator`, and each sets it anew. A `reduce` clears it when it starts.
+ * 1. The update is *linear*: it consists of assignments, `setpath`, `. + VALUE`, `. * VALUE` and
+ *    `.`, combined by pipes, `if` and `as`. Each stage then takes the state from the one before it.
+ *    Only these stages look at `is_accumulator`, and each sets it anew. A `reduce` clears it when
+ *    it starts.
  * 2. The expressions inside those stages can read the state. The edit ends, which costs one copy,
  *    if one of them keeps an owned store in a variable or in the assigned value (`has_owned`), or
  *    has a further output, for which the old state is needed again. */
