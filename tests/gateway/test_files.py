@@ -20,6 +20,9 @@ do:
       call: pawl.human
       with: { title: Check, users: [ eve ], show: { receipts: '${ .receipts }' } }
 '''
+PARSE = '''document: { dsl: '1.0.3', namespace: shop, name: parse, version: '1.0.0' }
+do: [ { parse: { set: '${ fromjson }' } } ]
+'''
 
 
 def start(test, *options, **settings):
@@ -97,6 +100,40 @@ def test_a_reference_inside_a_large_value_keeps_its_file(test):
     api.deleteFile(fileId=id_of(unlisted), status=204)
     api.getWorkflowResult(workflowId='large', headers={'Prefer': 'wait=60'})
     assert api.deleteWorkflow(workflowId='large', dryRun=True)['files'] == [listed['$file']]
+
+
+def test_a_search_for_references_downloads_a_shared_large_value_once(test):
+    store, cluster = Path(test.path('store')), test.cluster(1)
+    store.mkdir()
+    [node] = cluster.nodes
+    node.more += ['--log-reads', '--log-format=json']
+    cluster.form()
+    environment = {'PAWL_FILES': json.dumps({'directory': str(store)})}
+    api = Api(Gateway(test, environment=environment).start())
+    listed, unlisted = (api.uploadFile(body=content) for content in (b'listed', b'unlisted'))
+    value = {'receipts': ['x' * MIB, listed]}
+    api.deploy(CLAIM)
+    for name in 'abc':
+        run = api.start('claim', name, value)
+    sweeper = token_of(test, 'sweeper', 'admin')
+    token_of(test, 'eraser', 'admin')
+
+    api.deleteFile(fileId=id_of(unlisted), status=204, token=sweeper)
+    preview = test.pawl_ok('batch', 'delete', '--query', 'definition = claim', '--dry-run', '-n',
+                           'shop', '--connection', test.path('eraser.pawl'))
+    assert listed['$file'] in preview.out
+
+    # The newest run is read first. It only looks as if it had the value, and must not hide it.
+    summarised = api.getRun(run=run)['input']
+    api.deploy(PARSE)
+    assert api.getRun(run=api.start('parse', 'd', json.dumps(summarised)))['output'] == summarised
+    api.deleteFile(fileId=id_of(listed), status=409)
+
+    node.stop()
+    reads = [json.loads(line) for line in node.log().splitlines() if '"payloads read"' in line]
+    for name in ('sweeper', 'eraser'):
+        assert len({at['run'] for at in reads
+                    if (at['credential'], at['operation']) == (name, 'value')}) == 1
 
 
 def test_a_rejected_or_abandoned_upload_leaves_nothing(test):

@@ -99,7 +99,7 @@ static enum pawl_error run_part_add(struct file_search *search, struct bytes ans
 
 static void next_run_begin(struct file_search *search)
 {
-    summarised_done(&search->members);
+    summarised_run_end(&search->members);
     search->cursor[0] = '\0';
     search->stage = search->begun_count < search->run_count ? FILE_SEARCH_RUN : FILE_SEARCH_DONE;
     if (search->stage == FILE_SEARCH_RUN)
@@ -158,6 +158,7 @@ enum pawl_error file_search_take(struct file_search *search, enum pawl_error err
             after_history_continue(search);
         return PAWL_OK;
     case FILE_SEARCH_MEMBER:
+        TRY(summarised_confirm(&search->members));
         after_history_continue(search);
         return references_add(search, value);
     case FILE_SEARCH_DONE:

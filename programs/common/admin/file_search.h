@@ -41,7 +41,7 @@ struct file_search {
     size_t run_count, begun_count;
     struct bytes *files; /* with repetitions */
     size_t file_count, file_capacity;
-    struct summarised members; /* of the run */
+    struct summarised members;
     char member[MEMBER_ID_TEXT_BYTES];
 };
 

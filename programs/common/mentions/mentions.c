@@ -1,5 +1,6 @@
 #include "programs/common/mentions/mentions.h"
 
+#include <semaphore.h>
 #include <stdio.h>
 
 #include "client/event_mentions.h"
@@ -7,7 +8,7 @@
 #include "proto/base/failpoint.h"
 #include "proto/large/summarised.h"
 
-enum { PAGE_RUNS = 200, CURSOR_BYTES = 512, RUN_BYTES = 40, PASSES_MAX = 10 };
+enum { PAGE_RUNS = 200, BATCH_RUNS = 20, CURSOR_BYTES = 512, RUN_BYTES = 40, PASSES_MAX = 10 };
 
 struct reading {
     struct pawl *pawl;
@@ -15,6 +16,7 @@ struct reading {
     size_t sweep_count;
     bool (*may_continue)(void);
     struct pawl_diag *diag;
+    struct summarised members;
 };
 
 static struct bytes value_of(const struct pawl_answer *answer)
@@ -42,9 +44,9 @@ static bool has_unmentioned_files(const struct reading *reading)
 /* ---- runs ---- */
 
 /* Shows the sweeps an answer about a run, and the large members that no earlier one had. */
-static enum pawl_error answer_see(struct reading *reading, const char *run, struct bytes answer,
-                                  struct summarised *members)
+static enum pawl_error answer_see(struct reading *reading, const char *run, struct bytes answer)
 {
+    struct summarised *members = &reading->members;
     char id[MEMBER_ID_TEXT_BYTES];
     sweeps_see(reading->sweeps, reading->sweep_count, answer);
     TRY(summarised_add(members, answer));
@@ -57,13 +59,13 @@ static enum pawl_error answer_see(struct reading *reading, const char *run, stru
             sweeps_see(reading->sweeps, reading->sweep_count, value_of(member));
         pawl_answer_free(member);
         if (error != PAWL_E_NOT_FOUND)
-            TRY(error);
+            TRY(error == PAWL_OK ? summarised_confirm(members) : error);
     }
     return PAWL_OK;
 }
 
 static enum pawl_error history_read(struct reading *reading, const char *run,
-                                    struct summarised *members, bool *is_truncated_out)
+                                    bool *is_truncated_out)
 {
     char before[CURSOR_BYTES] = "";
     enum pawl_error error;
@@ -73,7 +75,7 @@ static enum pawl_error history_read(struct reading *reading, const char *run,
         struct pawl_answer *answer = NULL;
         error = pawl_history(reading->pawl, &target, &answer, reading->diag);
         if (error == PAWL_OK) {
-            error = answer_see(reading, run, value_of(answer), members);
+            error = answer_see(reading, run, value_of(answer));
             *is_truncated_out = value_map_is_true(value_of(answer), BYTES_LITERAL("truncated"));
             cursor_take(answer, "previous", before);
         }
@@ -86,17 +88,16 @@ static enum pawl_error run_read(struct reading *reading, const char *run)
 {
     const struct pawl_target target = {.size = sizeof target, .run = run};
     struct pawl_answer *answer = NULL;
-    struct summarised members = {};
     bool is_open = false, is_truncated = false;
     enum pawl_error error = pawl_show(reading->pawl, &target, &answer, reading->diag);
     if (error == PAWL_OK) {
         is_open = pawl_answer_text(answer, "endedAt") == NULL;
-        error = answer_see(reading, run, value_of(answer), &members);
+        error = answer_see(reading, run, value_of(answer));
     }
     if (error == PAWL_OK)
-        error = history_read(reading, run, &members, &is_truncated);
+        error = history_read(reading, run, &is_truncated);
     pawl_answer_free(answer);
-    summarised_done(&members);
+    summarised_run_end(&reading->members);
 
     if (error == PAWL_OK && is_open && is_truncated)
         return diag_fail(reading->diag, PAWL_E_CONFLICT,
@@ -106,18 +107,107 @@ static enum pawl_error run_read(struct reading *reading, const char *run)
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error; /* it was deleted meanwhile */
 }
 
+/* ---- batches of runs ---- */
+
+/* A round trip costs far more than the answers about a usual run. So the first two requests for
+ * each run of a batch are sent together, and only a run that needs more is left to run_read. */
+struct early_answer {
+    struct pawl *scope;
+    sem_t *arrivals;     /* of the batch */
+    struct buffer value; /* empty after any error */
+};
+
+struct early_run {
+    char run[RUN_BYTES];
+    struct early_answer shown, history;
+};
+
+typedef enum pawl_error (*run_request)(struct pawl *pawl, const struct pawl_target *target,
+                                       struct pawl_answer **answer_out, struct pawl_diag *diag);
+
+static void early_answer_keep(struct pawl_answer *answer, void *user)
+{
+    struct early_answer *early = user;
+    const struct bytes value = value_of(answer);
+    if (pawl_answer_error(answer) == PAWL_OK)
+        buffer_append(&early->value, value.data, value.size);
+    sem_post(early->arrivals);
+}
+
+/* Returns whether an answer will arrive. */
+static bool early_ask(struct pawl *pawl, run_request ask, const char *run, sem_t *arrivals,
+                      struct early_answer *early)
+{
+    const struct pawl_scope scope = {
+        .size = sizeof scope, .answered = early_answer_keep, .user = early};
+    const struct pawl_target target = {.size = sizeof target, .run = run};
+    early->arrivals = arrivals;
+    return pawl_scope(pawl, &scope, &early->scope, nullptr) == PAWL_OK &&
+           ask(early->scope, &target, nullptr, nullptr) == PAWL_OK;
+}
+
+static bool is_complete(const struct early_run *early)
+{
+    const struct bytes history = buffer_bytes(&early->history.value);
+    return early->shown.value.size > 0 && history.size > 0 &&
+           value_map_string(history, BYTES_LITERAL("previous")).size == 0 &&
+           !value_map_is_true(history, BYTES_LITERAL("truncated"));
+}
+
+static enum pawl_error early_run_see(struct reading *reading, const struct early_run *early)
+{
+    if (!reading->may_continue())
+        return diag_fail(reading->diag, PAWL_E_CANCELLED, "the part is stopping");
+    if (!is_complete(early))
+        return run_read(reading, early->run);
+
+    TRY(answer_see(reading, early->run, buffer_bytes(&early->shown.value)));
+    TRY(answer_see(reading, early->run, buffer_bytes(&early->history.value)));
+    summarised_run_end(&reading->members);
+    return PAWL_OK;
+}
+
+static void early_answer_done(struct early_answer *early)
+{
+    pawl_close(early->scope);
+    buffer_done(&early->value);
+}
+
+/* Takes up to BATCH_RUNS from the list. */
+static enum pawl_error batch_read(struct reading *reading, struct node_elements *instances)
+{
+    struct early_run runs[BATCH_RUNS] = {};
+    size_t count = 0, pending = 0;
+    sem_t arrivals;
+    (void)sem_init(&arrivals, 0, 0);
+
+    for (struct bytes instance; count < BATCH_RUNS && node_element_next(instances, &instance);) {
+        struct early_run *early = &runs[count++];
+        snprintf(early->run, sizeof early->run, "%.*s",
+                 TEXT_OF(value_map_string(instance, BYTES_LITERAL("run"))));
+        pending += early_ask(reading->pawl, pawl_show, early->run, &arrivals, &early->shown);
+        pending += early_ask(reading->pawl, pawl_history, early->run, &arrivals, &early->history);
+    }
+    FAILPOINT("sweep-batch-requested");
+    while (pending > 0)
+        pending -= sem_wait(&arrivals) == 0;
+
+    enum pawl_error error = PAWL_OK;
+    for (size_t i = 0; i < count; i++) {
+        if (error == PAWL_OK)
+            error = early_run_see(reading, &runs[i]);
+        early_answer_done(&runs[i].shown);
+        early_answer_done(&runs[i].history);
+    }
+    sem_destroy(&arrivals);
+    return error;
+}
+
 static enum pawl_error page_read(struct reading *reading, struct bytes page)
 {
-    struct bytes instance;
-    EACH_ELEMENT (instance, value_member(page, "instances")) {
-        char run[RUN_BYTES];
-        if (!reading->may_continue())
-            return diag_fail(reading->diag, PAWL_E_CANCELLED, "the part is stopping");
-
-        snprintf(run, sizeof run, "%.*s",
-                 TEXT_OF(value_map_string(instance, BYTES_LITERAL("run"))));
-        TRY(run_read(reading, run));
-    }
+    struct node_elements instances = node_elements_of(value_member(page, "instances"));
+    while (instances.left > 0)
+        TRY(batch_read(reading, &instances));
     return PAWL_OK;
 }
 
@@ -311,11 +401,12 @@ enum pawl_error mentions_read(struct pawl *pawl, struct sweep *sweeps, size_t sw
                               bool (*may_continue)(void), struct pawl_diag *diag)
 {
     const struct pawl_scope all = {.size = sizeof all, .namespace_name = ""};
-    struct reading reading = {NULL, sweeps, sweep_count, may_continue, diag};
+    struct reading reading = {NULL, sweeps, sweep_count, may_continue, diag, {}};
     enum pawl_error error = pawl_scope(pawl, &all, &reading.pawl, diag);
     if (error == PAWL_OK && has_unmentioned_files(&reading))
         error = passes_read(&reading);
     pawl_close(reading.pawl);
+    summarised_done(&reading.members);
 
     for (size_t i = 0; error != PAWL_OK && i < sweep_count; i++)
         sweep_fail(&sweeps[i]);
@@ -340,11 +431,12 @@ static enum pawl_error scope_read(struct pawl *pawl, const char *space, bool is_
                                   struct sweep *sweep, struct pawl_diag *diag)
 {
     const struct pawl_scope scope = {.size = sizeof scope, .namespace_name = space};
-    struct reading reading = {NULL, sweep, 1, always, diag};
+    struct reading reading = {NULL, sweep, 1, always, diag, {}};
     TRY(pawl_scope(pawl, &scope, &reading.pawl, diag));
 
     const enum pawl_error error = is_paused ? paused_read(&reading) : passes_read(&reading);
     pawl_close(reading.pawl);
+    summarised_done(&reading.members);
     return error;
 }
 

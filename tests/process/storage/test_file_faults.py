@@ -21,6 +21,7 @@ CONTENT = random.Random(1).randbytes(3 << 20)
 FILES = '/v1/namespaces/default/files'
 WRITING, READING = 'file-partly-written', 'file-half-read'
 LISTED, PASSED = 'sweep-runs-listed', 'sweep-pass-finished'
+REQUESTED, BATCH_RUNS = 'sweep-batch-requested', 20
 DAY_S = 86400
 
 
@@ -302,6 +303,33 @@ def test_a_fork_during_a_sweep_keeps_the_files_that_it_inherits(test: Any) -> No
         keeper.kill()
 
         assert list(map(store.holds, files, contents, strict=True)) == [True, True, True, is_first]
+
+
+def test_a_search_for_mentions_reads_runs_in_batches(test: Any) -> None:
+    store = Store(test)
+    store.node.stop()
+    store.node.more += ['--log-reads', '--log-format=json']
+    store.node.start()
+    files = [store.put(b'%d' % number) for number in range(2)]
+    deploy(test, 'hold', hold={'wait': 'P1D'})
+    inputs = [files[0], *range(2 * BATCH_RUNS)]  # the oldest run is in the last batch
+    for given in inputs:
+        test.pawl_ok('wf', 'start', 'hold', '-i', json.dumps(given))
+
+    def histories_read() -> int:
+        lines = [line for line in store.node.log().splitlines() if '"payloads read"' in line]
+        return [json.loads(line)['operation'] for line in lines].count('history')
+
+    test.failpoints.pause_at(REQUESTED)
+    deletion = test.spawn('deletion', test.words('file', 'rm', files[1]['$file']))
+    wait_until('a whole batch before its first answer', lambda: histories_read() == BATCH_RUNS)
+    wait_until('the pause', lambda: test.failpoints.is_reached(REQUESTED))
+    test.failpoints.resume(REQUESTED)
+    assert deletion.wait() == 0
+    wait_until('one read of each run', lambda: histories_read() == len(inputs))
+
+    assert test.pawl('file', 'rm', files[0]['$file']).code != 0
+    assert [store.holds(file, b'%d' % at) for at, file in enumerate(files)] == [True, False]
 
 
 def test_a_killed_sweep_does_not_count(test: Any) -> None:
