@@ -1,4 +1,7 @@
-"""Measure a large file through a gateway, against curl and a server that only copies it."""
+"""Measure a large file through a gateway, against curl and a server that only copies it.
+
+Also measure the CPU time of the search that precedes a deletion: for each of many small runs, and
+for many runs that share a large value, as a ratio to one such run."""
 
 import argparse
 import http.server
@@ -13,9 +16,12 @@ from pathlib import Path
 from figures import Figures, report
 from harness import (
     NAMESPACE,
+    PAWL,
     BenchError,
+    GatewayCluster,
     build,
     gateway_cluster,
+    precise_cpu_seconds,
     require,
     run,
     status_number,
@@ -24,11 +30,15 @@ from harness import (
 from options import add_json, add_number
 
 MIB = 1 << 20
+SMALL_RUNS, SHARING_RUNS, SHARED_BYTES = 2000, 20, 4 * MIB
 REPORT = """\
 medians of {runs} transfers of {mib} MiB with curl
   upload    {upload_mib_per_s:.0f} MiB/s, {upload_ratio:.2f} of the plain server's speed
   download  {download_mib_per_s:.0f} MiB/s, {download_ratio:.2f} of the plain server's speed
-  the gateway's peak memory grew by {added_memory_mb:.1f} MB"""
+  the gateway's peak memory grew by {added_memory_mb:.1f} MB
+the search before a deletion, in CPU time of the node and the gateway
+  {search_us_per_run:.0f} us for each small run
+  {shared_ratio:.2f} times as much for {sharing_runs} runs that share a large value as for one"""
 
 
 def plain_server(path: Path) -> http.server.HTTPServer:
@@ -70,6 +80,34 @@ def curl(*words: object) -> tuple[float, str]:
     return time.perf_counter() - began, output
 
 
+def deletion_seconds(setup: GatewayCluster) -> float:
+    """Returns the CPU time in which an unused file is deleted."""
+    url = f'{setup.environment["PAWL_URL"]}/v1/namespaces/{NAMESPACE}/files'
+    token = ('--oauth2-bearer', setup.environment['PAWL_TOKEN'])
+    reference = json.loads(curl(*token, '--data', os.urandom(8).hex(), url)[1])
+    pids = (*setup.node_pids, setup.gateway_pid)
+
+    before = sum(map(precise_cpu_seconds, pids))
+    curl(*token, '--request', 'DELETE', f'{url}/{reference["$file"].partition("/")[2]}')
+    return sum(map(precise_cpu_seconds, pids)) - before
+
+
+def measure_searches() -> Figures:
+    start = (PAWL, 'wf', 'start', 'empty', '-n', NAMESPACE)
+    with gateway_cluster(1) as setup:
+        setup.run(*start, '--from', '-', stdin='\n'.join(map(str, range(SMALL_RUNS))))
+        small = deletion_seconds(setup)
+
+    shared, seconds = json.dumps({'scan': os.urandom(SHARED_BYTES // 2).hex()}), []
+    with gateway_cluster(1) as setup:
+        for count in (1, SHARING_RUNS - 1):
+            for _ in range(count):
+                setup.run(*start, '-i', '-', stdin=shared)
+            seconds.append(deletion_seconds(setup))
+    return {'search_us_per_run': small * 1e6 / SMALL_RUNS, 'sharing_runs': SHARING_RUNS,
+            'shared_ratio': seconds[1] / seconds[0]}
+
+
 def add_options(parser: argparse.ArgumentParser) -> None:
     add_number(parser, 'mib', 100, 'size of the file in MiB')
     add_number(parser, 'runs', 5, 'transfers of each kind')
@@ -101,10 +139,11 @@ def main(options: argparse.Namespace) -> None:
             added_kb = status_number(setup.gateway_pid, 'VmHWM') - before_kb
         if copy.read_bytes() != source.read_bytes():
             raise BenchError('the download differs from the upload')
+        searches = measure_searches()
 
     up, down, plain_up, plain_down = map(statistics.median, zip(*times, strict=True))
     figures: Figures = {
         'runs': options.runs, 'mib': options.mib, 'added_memory_mb': added_kb / 1000,
         'upload_mib_per_s': options.mib / up, 'upload_ratio': plain_up / up,
-        'download_mib_per_s': options.mib / down, 'download_ratio': plain_down / down}
+        'download_mib_per_s': options.mib / down, 'download_ratio': plain_down / down, **searches}
     report(options, {name: round(value, 2) for name, value in figures.items()}, REPORT)

@@ -33,10 +33,12 @@ def summing_loop(items: str, task: dict[str, Any]) -> list[dict[str, Any]]:
 
 CHILD = {'namespace': NAMESPACE, 'name': 'definition-child', 'version': 'latest'}
 MAIL = {'to': '${ $item.email }', 'campaign': '${ $workflow.input.campaign }'}
+MERGE = '${ reduce range(.) as $k ({}; . * {"c\\($k % 1000)": {n: ($k + 1)}}) | map(.n) | max }'
 DEFINITIONS: dict[str, list[dict[str, Any]]] = {
     'definition-child': [{'one': {'call': 'bench.one'}}],
     'definition-children': summing_loop('[range(.)]', {'run': {'workflow': CHILD}}),
     'input-reads': summing_loop('.customers', {'call': 'bench.one', 'with': MAIL}),
+    'merged-records': [{'merge': {'set': {'count': MERGE}, 'output': {'as': '.count'}}}],
 }
 
 
@@ -69,6 +71,7 @@ CASES = {
     ),
     'event-waits': Case(100, 1000, {'narrow': 1.5}),
     'input-reads': Case(800, 8000, {'narrow': 1.3}, make_input=mailing),
+    'merged-records': Case(1000, 10_000, {'narrow': 1.3}),
     'inline-steps': Case(
         200, 2000, {'narrow': 1.2}, measured='workers', workers=3, worker_options={}
     ),

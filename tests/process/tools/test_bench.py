@@ -166,7 +166,7 @@ def test_shapes_measures_the_loops_and_the_growth_cases():
     assert figures['run_limits']['ratio'] > 0
     assert {name: list(case['ratio_to']) for name, case in figures['growth'].items()} == {
         'function-children': ['narrow', 'definition'], 'event-waits': ['narrow'],
-        'input-reads': ['narrow'], 'inline-steps': ['narrow']}
+        'input-reads': ['narrow'], 'merged-records': ['narrow'], 'inline-steps': ['narrow']}
 
 
 @pytest.mark.release
