@@ -217,7 +217,7 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
     const uint64_t seed =
         computed != NULL ? computed->seed : context->seed[0] ^ context->seed[1] << 1;
     const uint64_t begun_us = context->begun_us != 0 ? context->begun_us : context->now_us;
-    struct decision decision = {.answer = value_null, .draft = {.arena = context->arena}};
+    *decision_out = (struct decision){.answer = value_null, .draft = {.arena = context->arena}};
     struct decide decide = {
         .engine = engine,
         .values = engine_values(engine),
@@ -225,7 +225,7 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
         .context = context,
         .arena = context->arena,
         .scratch = engine_scratch(engine),
-        .decision = &decision,
+        .decision = decision_out,
         .changes = {.view = view, .arena = context->arena},
         .heavy = {.next = wf_heavy_first(computed)},
         .begun_us = computed != NULL ? computed->begun_us : begun_us,
@@ -238,6 +238,7 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
     const enum pawl_error error = arena_try(context->arena, decision_make, &decide);
     if (error == PAWL_E_NO_MEMORY) {
         value_cache_clear(decide.values); /* a memo may be incomplete */
+        *decision_out = (struct decision){};
         return error;
     }
     if (error == PAWL_E_NOT_LOADED && decide.is_version_quarantined) {
@@ -250,11 +251,12 @@ enum pawl_error wf_decide(struct engine *engine, const struct view *view,
         *decision_out = (struct decision){.wanted = decide.heavy.wanted};
         return PAWL_OK;
     }
-    if (error == PAWL_E_NOT_LOADED)
+    if (error == PAWL_E_NOT_LOADED) {
+        *decision_out = (struct decision){};
         return error;
+    }
     if (error != PAWL_OK)
         decision_reject(&decide, error);
-    *decision_out = decision;
     return PAWL_OK;
 }
 

@@ -367,12 +367,13 @@ static bool is_refused(struct replica *replica, struct client_connection *connec
                        const struct msg_request *request, struct origin origin)
 {
     const struct request_rule *rule = request_rule(request->kind);
+    if (rule->way != WAY_OF_NODE && rule->way != WAY_OF_CLUSTER)
+        return false;
+
     const struct credential_row *by = caller_credential(&replica->partition, connection);
     const struct bytes none = {NULL, 0};
     struct pawl_diag diag = {.text = ""};
     enum pawl_error error = PAWL_OK;
-    if (rule->way != WAY_OF_NODE && rule->way != WAY_OF_CLUSTER)
-        return false;
     if (request->kind == REQUEST_STATUS && may_only_work(by))
         error = diag_fail(
             &diag, PAWL_E_FORBIDDEN,

@@ -51,6 +51,13 @@ enum pawl_error unsigned_decode_wide(struct decoder *decoder, const struct field
 
 enum pawl_error bool_decode(struct decoder *decoder, const struct field *field, bool *out)
 {
+    enum { TRUE_FORM = 0xc3 }; /* false is not written */
+    if (decoder->cursor.at != decoder->cursor.end && *decoder->cursor.at == TRUE_FORM) {
+        decoder->cursor.at++;
+        *out = true;
+        return PAWL_OK;
+    }
+
     struct value_head head;
     TRY(head_take(decoder, field, VALUE_BOOL, "expected a boolean", &head));
     *out = head.boolean;
@@ -152,8 +159,8 @@ static bool has_seen(const struct decoder *decoder, size_t place)
 }
 
 /* The pairs that did not come in the order of the fields. */
-static enum pawl_error rest_decode(struct decoder *decoder, const struct schema *schema,
-                                   uint8_t *message)
+[[gnu::noinline]] static enum pawl_error rest_decode(struct decoder *decoder,
+                                                     const struct schema *schema, uint8_t *message)
 {
     for (; decoder->pair_count > 0; decoder->pair_count--) {
         uint64_t key;
@@ -184,7 +191,13 @@ static enum pawl_error required_check(const struct decoder *decoder)
     return fail(decoder, &decoder->schema->fields[first], PAWL_E_INVALID, "missing");
 }
 
-static enum pawl_error message_decode(struct decoder *decoder, uint8_t *message)
+/* For a schema without loops of its own. Inlined, it would burden all other messages. */
+[[gnu::noinline]] static enum pawl_error table_decode(struct decoder *decoder, uint8_t *message)
+{
+    return fields_decode(decoder->schema->fields, decoder->schema->field_count, decoder, message);
+}
+
+static ALWAYS_INLINE enum pawl_error message_decode(struct decoder *decoder, uint8_t *message)
 {
     const struct schema *schema = decoder->schema;
     struct value_head head;
@@ -197,7 +210,7 @@ static enum pawl_error message_decode(struct decoder *decoder, uint8_t *message)
     if (schema->loops != NULL)
         TRY(schema->loops->decode(decoder, message));
     else
-        TRY(fields_decode(schema->fields, schema->field_count, decoder, message));
+        TRY(table_decode(decoder, message));
     if (decoder->pair_count > 0 && !schema->is_beginning)
         TRY(rest_decode(decoder, schema, message));
     return required_check(decoder);

@@ -27,6 +27,8 @@ static inline uint8_t *room_make(struct buffer *out, uint8_t *at, size_t room)
 
 /* --- what takes no fixed room --- */
 
+enum { BINARY8_FORM = 0xc4, STRING8_FORM = 0xd9 };
+
 static ALWAYS_INLINE uint8_t *content_head(enum field_kind kind, size_t size, uint8_t *at)
 {
     if (kind == FIELD_STRING)
@@ -37,8 +39,9 @@ static ALWAYS_INLINE uint8_t *content_head(enum field_kind kind, size_t size, ui
     return at;
 }
 
-uint8_t *content_encode(struct encoder *encoder, const struct field *field,
-                        const struct bytes *content, uint8_t *at)
+[[gnu::noinline]] static uint8_t *any_content_encode(struct encoder *encoder,
+                                                     const struct field *field,
+                                                     const struct bytes *content, uint8_t *at)
 {
     const size_t size = content->size;
     encoder->out->is_failed |= size > field_bytes_max(field);
@@ -49,6 +52,25 @@ uint8_t *content_encode(struct encoder *encoder, const struct field *field,
     if (size > 0)
         memcpy(at, content->data, size);
     return at + size;
+}
+
+/* Short content that has room ends in a tail call, and so needs no stack frame. */
+uint8_t *content_encode(struct encoder *encoder, const struct field *field,
+                        const struct bytes *content, uint8_t *at)
+{
+    const struct buffer *out = encoder->out;
+    const size_t size = content->size, room = (size_t)(out->data + out->capacity - at);
+    if (size == 0 || size > UINT8_MAX || size > field_bytes_max(field) ||
+        size + 2 + encoder->room > room)
+        return any_content_encode(encoder, field, content, at);
+
+    if (field->kind == FIELD_STRING && size < 0x20) {
+        at = pack_at_string_head(at, size);
+    } else if (field->kind != FIELD_VALUE) {
+        *at++ = field->kind == FIELD_STRING ? STRING8_FORM : BINARY8_FORM;
+        *at++ = (uint8_t)size;
+    }
+    return mempcpy(at, content->data, size);
 }
 
 uint8_t *list_encode(struct encoder *encoder, const struct field *field, const struct list *list,
@@ -84,9 +106,16 @@ static inline uint8_t *message_head_put(struct buffer *out, size_t head, uint8_t
     return at + more;
 }
 
+/* For a schema without loops of its own. Inlined, it would burden all other messages. */
+[[gnu::noinline]] static uint8_t *table_encode(struct encoder *encoder, const struct schema *schema,
+                                               const void *message, uint8_t *at)
+{
+    return fields_encode(schema->fields, schema->field_count, encoder, message, at);
+}
+
 /* The encoder becomes that of this message; its room is again what it was. */
-static uint8_t *message_encode(struct encoder *encoder, const struct schema *schema,
-                               const void *message, uint8_t *at)
+static ALWAYS_INLINE uint8_t *message_encode(struct encoder *encoder, const struct schema *schema,
+                                             const void *message, uint8_t *at)
 {
     const size_t own_room = MESSAGE_HEAD_MAX + (size_t)schema->field_count * FIELD_BYTES_MAX;
     encoder->room += own_room;
@@ -95,9 +124,8 @@ static uint8_t *message_encode(struct encoder *encoder, const struct schema *sch
     if (at == NULL)
         return NULL;
     const size_t head = (size_t)(at - encoder->out->data);
-    at = schema->loops != NULL
-             ? schema->loops->encode(encoder, message, at + 1)
-             : fields_encode(schema->fields, schema->field_count, encoder, message, at + 1);
+    at = schema->loops != NULL ? schema->loops->encode(encoder, message, at + 1)
+                               : table_encode(encoder, schema, message, at + 1);
     encoder->room -= own_room;
     return at != NULL ? message_head_put(encoder->out, head, at, encoder->count) : NULL;
 }

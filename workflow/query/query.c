@@ -116,8 +116,11 @@ static enum pawl_error query_open(struct query *query, struct id128 run, bool is
         number = tokens[i].incident != 0 ? tokens[i].incident : number;
     if (is_told && run_own_incident(&row) != 0)
         number = run_own_incident(&row);
-    if (number == 0)
-        return diag_fail(query->diag, PAWL_E_NOT_READY, "the run has not finished");
+    if (number == 0) { /* every wait for a result gets here, and formatting is expensive */
+        if (query->diag != NULL)
+            strcpy(query->diag->text, "the run has not finished");
+        return PAWL_E_NOT_READY;
+    }
     TRY(changes_get_row(&query->rows, TABLE_INCIDENT, key_run_number(query->arena, run, number),
                         &schema_incident_row, &incident));
     return query_fail(query, PAWL_E_INCIDENT_OPEN,

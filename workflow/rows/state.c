@@ -518,25 +518,23 @@ const struct step_row *awaited_step(const struct run_row *row, uint32_t number)
 enum pawl_error run_row_read(struct bytes value, struct arena *arena, struct run_row *row_out)
 {
     char text[37];
-    struct run_row row;
-    enum pawl_error error = codec_decode(&schema_run_row, value, arena, &row, NULL);
-    if (error == PAWL_OK && row.lanes.size > 0) {
-        error = codec_deltas_decode(&schema_token, row.lanes, arena, &row.tokens);
-        row.has_lanes = true;
-        row.lanes = bytes_of(NULL, 0);
+    enum pawl_error error = codec_decode(&schema_run_row, value, arena, row_out, NULL);
+    if (error == PAWL_OK && row_out->lanes.size > 0) {
+        error = codec_deltas_decode(&schema_token, row_out->lanes, arena, &row_out->tokens);
+        row_out->has_lanes = true;
+        row_out->lanes = bytes_of(NULL, 0);
     }
     if (error != PAWL_OK)
         return error == PAWL_E_NO_MEMORY ? error : PAWL_E_CORRUPT;
-    const struct code_row *code = row.code.elements;
-    row.has_lanes |= row.code.count > 0 && code->paging.count > 0;
-    row.is_unnamed = row.workflow_id.size == 0;
-    if (row.is_unnamed) {
-        id128_format(row.request, text);
-        row.workflow_id = arena_copy(arena, bytes_of(text, 36));
-        if (row.workflow_id.data == NULL)
+    const struct code_row *code = row_out->code.elements;
+    row_out->has_lanes |= row_out->code.count > 0 && code->paging.count > 0;
+    row_out->is_unnamed = row_out->workflow_id.size == 0;
+    if (row_out->is_unnamed) {
+        id128_format(row_out->request, text);
+        row_out->workflow_id = arena_copy(arena, bytes_of(text, 36));
+        if (row_out->workflow_id.data == NULL)
             return PAWL_E_NO_MEMORY;
     }
-    *row_out = row;
     return PAWL_OK;
 }
 

@@ -236,7 +236,8 @@ bool row_tree_insert(struct row_tree *tree, struct memory_row *row)
     struct bytes key = memory_row_key(row);
     if (!root_prepare(tree, row))
         return false;
-    struct tree_path path = {.depth = 0};
+    struct tree_path path; /* no initializer: clearing the steps is expensive */
+    path.depth = 0;
     struct tree_node *node = tree->root;
     while (node->level > 0) {
         unsigned at = child_of(node, key, row->prefix);
@@ -309,7 +310,8 @@ static void root_settle(struct row_tree *tree)
 void row_tree_erase(struct row_tree *tree, const struct memory_row *row)
 {
     struct bytes key = memory_row_key(row);
-    struct tree_path path = {.depth = 0};
+    struct tree_path path; /* no initializer: clearing the steps is expensive */
+    path.depth = 0;
     struct tree_node *node = tree->root;
     while (node->level > 0) {
         unsigned at = child_of(node, key, row->prefix);

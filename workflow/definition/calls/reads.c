@@ -88,7 +88,11 @@ static const struct connector_type {
 
 static const struct connector_type *connector_type_find(struct bytes type)
 {
-    for (size_t i = 0; type.size > 0 && i < sizeof connector_types / sizeof *connector_types; i++) {
+    if (type.size == 0)
+        return NULL;
+
+#pragma GCC unroll 16 /* most types then cost one comparison with each first letter */
+    for (size_t i = 0; i < sizeof connector_types / sizeof *connector_types; i++) {
         const struct bytes wanted = connector_types[i].type;
         if (wanted.data[0] == type.data[0] &&
             (wanted.data[wanted.size - 1] == '.' ? bytes_have_prefix(type, wanted)

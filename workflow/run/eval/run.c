@@ -39,21 +39,25 @@ enum pawl_error wf_tokens_open(struct decide *decide, struct run *run)
     return PAWL_OK;
 }
 
+/* A run is large, so it is built in place. */
 enum pawl_error wf_run_load_header(struct decide *decide, struct id128 id, struct run *run_out)
 {
-    struct run run = {.id = id};
-    TRY(find_header(&decide->changes, id, &run.row));
-    if (run_status_is_open(run.row.status))
+    enum { REST_AT = offsetof(struct run, row) + sizeof(struct run_row) };
+    static_assert(offsetof(struct run, row) == sizeof id, "only the ID precedes the row");
+    const struct run_row *row = &run_out->row;
+    TRY(find_header(&decide->changes, id, &run_out->row));
+    memset((uint8_t *)run_out + REST_AT, 0, sizeof *run_out - REST_AT);
+
+    run_out->id = id;
+    if (run_status_is_open(row->status))
         wf_blame(decide, id);
-    run.status_before = run.row.status;
-    wf_values_open(decide, &run);
-    run.undos = run.row.undos.elements;
-    run.undo_count = run.undo_capacity = run.row.undos.count;
-    if (run_status_is_open(run.row.status))
-        TRY(wf_tokens_open(decide, &run));
-    else
-        run.failed = run.row.tokens;
-    *run_out = run;
+    run_out->status_before = row->status;
+    wf_values_open(decide, run_out);
+    run_out->undos = row->undos.elements;
+    run_out->undo_count = run_out->undo_capacity = row->undos.count;
+    if (run_status_is_open(row->status))
+        return wf_tokens_open(decide, run_out);
+    run_out->failed = row->tokens;
     return PAWL_OK;
 }
 
@@ -248,11 +252,20 @@ static enum pawl_error status_settle(struct decide *decide, struct run *run)
     return was_paused && !is_paused ? wf_journal(decide, run, &event) : PAWL_OK;
 }
 
-enum pawl_error wf_header_put(struct decide *decide, struct id128 id, struct run_row *row,
-                              bool is_new)
+static struct bytes header_encode(struct decide *decide, struct run_row *row)
 {
-    TRY(wf_search_concerns(decide, id, row));
+    const struct bytes workflow_id = row->workflow_id;
+    if (row->is_unnamed)
+        row->workflow_id = bytes_of(NULL, 0);
+    const struct bytes header = wf_encode(decide, &schema_run_row, row);
+    row->workflow_id = workflow_id;
+    return header;
+}
 
+/* Moves operations and compensations into pages, and encodes lanes as deltas, in a copy. */
+static enum pawl_error paged_header_encode(struct decide *decide, struct id128 id,
+                                           struct run_row *row, struct bytes *header_out)
+{
     struct run_row stored = *row;
     if (row->code.count > 0)
         TRY(wf_page_out(decide, id, row, &stored));
@@ -260,15 +273,26 @@ enum pawl_error wf_header_put(struct decide *decide, struct id128 id, struct run
                          decide->context->level >= LEVEL_HIGHER_LIMITS &&
                              !decide->context->keeps_headers_whole,
                          &stored));
-    if (row->is_unnamed)
-        stored.workflow_id = bytes_of(NULL, 0);
     if (row->has_lanes && stored.tokens.count > 1) {
         const size_t begin = decide->scratch->size;
         codec_deltas_encode(&schema_token, stored.tokens, decide->scratch);
         TRY(wf_scratch_take(decide, begin, &stored.lanes));
         stored.tokens = (struct list){NULL, 0};
     }
-    const struct bytes header = wf_encode(decide, &schema_run_row, &stored);
+    *header_out = header_encode(decide, &stored);
+    return PAWL_OK;
+}
+
+enum pawl_error wf_header_put(struct decide *decide, struct id128 id, struct run_row *row,
+                              bool is_new)
+{
+    TRY(wf_search_concerns(decide, id, row));
+
+    struct bytes header;
+    if (row->has_lanes || row->code.count > 0 || row->undos.count > 0 || row->undo_pages.count > 0)
+        TRY(paged_header_encode(decide, id, row, &header));
+    else
+        header = header_encode(decide, row);
     TRY(wf_quota_count(decide, id, row, header.size, is_new));
     return (is_new ? changes_put_new : changes_put)(&decide->changes, TABLE_INSTANCE,
                                                     key_run(decide->arena, id), header);
