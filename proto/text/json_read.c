@@ -12,6 +12,7 @@
 #include "proto/text/json_quoting.h"
 #include "proto/value/number.h"
 #include "proto/value/pack_at.h"
+#include "proto/value/value_scalar.h"
 
 enum {
     SHORT_STRING_BYTES_MAX = 31, /* its head is one byte */
@@ -430,11 +431,149 @@ static enum pawl_error step(struct reader *reader)
     return PAWL_OK;
 }
 
+/* ---- the fast path ----
+ *
+ * A string is simple if it has at most 31 bytes and no escape. A number is simple if it has at most
+ * 15 digits, and no sign or exponent. Such strings and numbers are most of a document. */
+
+/* A pair reads and writes fewer bytes, including those that are copied in excess. */
+enum { MARGIN_BYTES = 3 * SHORT_SCALAR_BYTES_MAX };
+
+struct copy {
+    const uint8_t *from;
+    uint8_t *to;
+};
+
+[[gnu::always_inline]] static inline bool string_copy(struct copy *copy)
+{
+    const uint8_t *text = copy->from + 1;
+    const size_t size = json_plain_end(bytes_of(text, SHORT_SCALAR_BYTES_MAX), 0);
+    if (size >= SHORT_SCALAR_BYTES_MAX || text[size] != '"')
+        return false;
+
+    uint8_t *content = pack_at_string_head(copy->to, size);
+    memcpy(content, text, SHORT_SCALAR_BYTES_MAX); /* a constant size needs no call */
+    *copy = (struct copy){text + size + 1, content + size};
+    return true;
+}
+
+static inline const uint8_t *digits_add(const uint8_t *at, const uint8_t *end, int64_t *digits)
+{
+    for (; at < end && *at >= '0' && *at <= '9'; at++)
+        *digits = *digits * 10 + (*at - '0');
+    return at;
+}
+
+static inline bool ends_member(uint8_t byte)
+{
+    return byte == ',' || byte == '}' || byte == ']';
+}
+
+static inline bool number_copy(struct copy *copy)
+{
+    const uint8_t *begin = copy->from;
+    int64_t digits = 0;
+    const uint8_t *point = digits_add(begin, begin + (*begin == '0' ? 1 : DBL_DIG), &digits);
+    if (point == begin)
+        return false;
+    if (ends_member(*point)) {
+        *copy = (struct copy){point, pack_at_unsigned(copy->to, (uint64_t)digits)};
+        return true;
+    }
+
+    const uint8_t *end = digits_add(point + 1, begin + DBL_DIG + 1, &digits);
+    double real;
+    if (*point != '.' || end == point + 1 || !ends_member(*end) ||
+        !number_scale(digits, point + 1 - end, &real))
+        return false;
+
+    uint64_t bits;
+    memcpy(&bits, &real, sizeof bits);
+    *copy->to = FLOAT64_FORM;
+    be64_put(copy->to + 1, bits);
+    *copy = (struct copy){end, copy->to + 1 + sizeof bits};
+    return true;
+}
+
+/* Passes a comma or a colon, and one space after it. */
+static inline bool separator_pass(struct copy *copy, uint8_t separator)
+{
+    if (*copy->from != separator)
+        return false;
+    copy->from += copy->from[1] == ' ' ? 2 : 1;
+    return true;
+}
+
+/* Returns the bytes that can be added without a new allocation and within all limits. */
+static size_t room_of(const struct value_builder *builder)
+{
+    const struct buffer *out = builder->out;
+    const size_t size = out->size - builder->begin;
+    if (builder->nodes != nullptr || out->is_failed || out->capacity > UINT32_MAX ||
+        size > builder->limits.bytes_max)
+        return 0;
+
+    const size_t allocated = out->capacity - out->size, allowed = builder->limits.bytes_max - size;
+    const size_t bytes = allocated < allowed ? allocated : allowed;
+    const size_t nodes = builder->limits.nodes_max - builder->node_count; /* each takes a byte */
+    return bytes < nodes ? bytes : nodes;
+}
+
+/* Reads elements or pairs of the open container while they are simple and far from every limit, and
+ * moves behind the last. Returns false if it has read none. Every error is left to `step`. */
+static bool simple_members_read(struct bytes text, size_t *at, struct value_builder *builder)
+{
+    const uint8_t first = *at < text.size ? text.data[*at] : 0;
+    if (first == '{' || first == '[')
+        return false;
+    const size_t room = room_of(builder);
+    if (room < MARGIN_BYTES || text.size - *at < MARGIN_BYTES)
+        return false;
+
+    uint8_t *const base = builder->out->data;
+    struct copy next = {text.data + *at, base + builder->out->size}, done = next;
+    const struct copy last = {text.data + text.size - MARGIN_BYTES, next.to + room - MARGIN_BYTES};
+    const bool is_map = value_builder_is_in_map(builder);
+    uint32_t count = 0;
+    do {
+        struct value_key key = {.offset = (uint32_t)(next.to + 1 - base),
+                                .mark = (uint32_t)(next.from - text.data)};
+        if (is_map && (*next.from != '"' || !string_copy(&next) || !separator_pass(&next, ':')))
+            break;
+        key.size = (uint32_t)(next.to - base) - key.offset;
+        if (!(*next.from == '"' ? string_copy(&next) : number_copy(&next)) ||
+            (is_map && value_keys_push(&builder->keys, key) != PAWL_OK))
+            break;
+
+        done = next;
+        count++;
+    } while (separator_pass(&next, ',') && next.from <= last.from && next.to <= last.to);
+
+    *at = (size_t)(done.from - text.data);
+    builder->out->size = (size_t)(done.to - base);
+    builder->node_count += count << is_map;
+    builder->frames[builder->depth].node_count += count << is_map;
+    return count > 0;
+}
+
+static bool is_before_member(const struct reader *reader)
+{
+    if (value_builder_is_in_map(reader->builder))
+        return reader->expect == EXPECT_FIRST_KEY || reader->expect == EXPECT_KEY;
+    return reader->builder->depth > 0 && reader->expect != EXPECT_AFTER;
+}
+
+/* ---- whole texts ---- */
+
 /* One value, and the space behind it. */
 static enum pawl_error whole_read(struct reader *reader)
 {
-    while (reader->expect != EXPECT_END)
+    while (reader->expect != EXPECT_END) {
+        if (is_before_member(reader) && reader->quoting == NULL &&
+            simple_members_read(reader->text, &reader->at, reader->builder))
+            reader->expect = EXPECT_AFTER;
         TRY(step(reader));
+    }
     skip_space(reader);
     const enum pawl_error error = value_builder_check(reader->builder, (uint32_t)reader->at);
     return error == PAWL_OK ? PAWL_OK : builder_fail(reader, error);

@@ -81,26 +81,33 @@ static void decimal_of(struct bytes literal, struct decimal *decimal)
         decimal->point += exponent_of(bytes_of(literal.data + i + 1, literal.size - i - 1));
 }
 
-/* Converts a literal whose digits and power of ten are both exact floats, so that their product or
- * quotient is rounded only once. Returns false for any other literal. */
-static bool decimal_short_magnitude(const struct decimal *decimal, double *magnitude_out)
+/* The digits and the power of ten are both exact floats, so their product or quotient is rounded
+ * only once. */
+bool number_scale(int64_t digits, int64_t exponent, double *real_out)
 {
     static const double powers[] = {1e0,  1e1,  1e2,  1e3,  1e4,  1e5,  1e6,  1e7,
                                     1e8,  1e9,  1e10, 1e11, 1e12, 1e13, 1e14, 1e15,
                                     1e16, 1e17, 1e18, 1e19, 1e20, 1e21, 1e22};
     const int64_t power_count = sizeof powers / sizeof powers[0];
-    const int64_t exponent = decimal->point - (int64_t)decimal->count;
 
     /* A processor that computes in a wider format would round twice. */
-    if (FLT_EVAL_METHOD != 0 || decimal->count > DBL_DIG || imaxabs(exponent) >= power_count)
+    if (FLT_EVAL_METHOD != 0 || imaxabs(exponent) >= power_count)
+        return false;
+
+    *real_out =
+        exponent < 0 ? (double)digits / powers[-exponent] : (double)digits * powers[exponent];
+    return true;
+}
+
+static bool decimal_short_magnitude(const struct decimal *decimal, double *magnitude_out)
+{
+    if (decimal->count > DBL_DIG)
         return false;
 
     int64_t integer = 0;
     for (size_t i = 0; i < decimal->count; i++)
         integer = integer * 10 + (decimal->digits[i] - '0');
-    *magnitude_out =
-        exponent < 0 ? (double)integer / powers[-exponent] : (double)integer * powers[exponent];
-    return true;
+    return number_scale(integer, decimal->point - (int64_t)decimal->count, magnitude_out);
 }
 
 static double decimal_magnitude(const struct decimal *decimal)

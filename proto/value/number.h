@@ -9,5 +9,8 @@
  * stay exact, -0 and everything else becomes the nearest float64. False, and nothing appended: the
  * literal is too large for a float64. */
 MUST_USE bool number_read(struct bytes literal, struct buffer *value_out);
+/* Computes digits * 10^exponent, correctly rounded, for at most DBL_DIG digits. Returns false if
+ * one operation cannot do that. */
+bool number_scale(int64_t digits, int64_t exponent, double *real_out);
 
 #endif

@@ -15,6 +15,33 @@ enum pawl_error value_next(struct value_cursor *cursor, struct value_head *head_
     return head_next(cursor, head_out);
 }
 
+/* Passes short scalars and the heads of short containers, until near the end. Returns the number of
+ * values that are still pending. */
+static inline uint64_t short_heads_skip(struct value_cursor *cursor, uint64_t pending)
+{
+    if (cursor->end - cursor->at < SHORT_SCALAR_BYTES_MAX)
+        return pending;
+
+    const uint8_t *at = cursor->at, *const last = cursor->end - SHORT_SCALAR_BYTES_MAX;
+    for (; pending > 0 && at <= last; pending--) {
+        const uint8_t first = *at;
+        if (is_short_string(first)) {
+            at += first - 0x9fU;
+        } else if (first == FLOAT64_FORM) {
+            at += 1 + sizeof(double);
+        } else if ((first & 0xe0) == 0x80) {
+            pending += (first & 0x0fU) << (first < 0x90);
+            at++;
+        } else if (short_scalar_bytes(first) > 0) {
+            at += short_scalar_bytes(first);
+        } else {
+            break;
+        }
+    }
+    cursor->at = at;
+    return pending;
+}
+
 enum pawl_error value_skip(struct value_cursor *cursor)
 {
     struct value_cursor ahead = *cursor;
@@ -27,7 +54,7 @@ enum pawl_error value_skip(struct value_cursor *cursor)
             pending += head.count;
         else if (head.kind == VALUE_MAP)
             pending += 2 * (uint64_t)head.count;
-        pending -= short_scalars_skip(&ahead, pending);
+        pending = short_heads_skip(&ahead, pending);
         if (pending > (size_t)(ahead.end - ahead.at))
             return PAWL_E_INVALID;
     }

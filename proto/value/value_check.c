@@ -145,11 +145,18 @@ static inline bool is_ascii(const uint8_t *text, size_t size)
     return (bits & UINT64_C(0x8080808080808080)) == 0;
 }
 
-/* Returns 0 unless it is a short scalar, and ASCII if it is a string. */
+static inline bool is_nan(uint64_t bits)
+{
+    return bits << 1 > UINT64_C(0x7ff) << 53;
+}
+
+/* Returns 0 unless it is a short scalar, not NaN, and ASCII if it is a string. */
 static inline size_t simple_bytes(const uint8_t *at)
 {
     const size_t size = short_scalar_bytes(*at);
-    return is_short_string(*at) && !is_ascii(at + 1, size - 1) ? 0 : size;
+    if (is_short_string(*at))
+        return is_ascii(at + 1, size - 1) ? size : 0;
+    return *at == FLOAT64_FORM && is_nan(be64_get(at + 1)) ? 0 : size;
 }
 
 /* Passes the next elements or pairs of the open container while they are simple and far from every

@@ -4,18 +4,18 @@
 
 #include "proto/value/value.h"
 
-enum { SHORT_SCALAR_BYTES_MAX = 32 };
+enum { SHORT_SCALAR_BYTES_MAX = 32, FLOAT64_FORM = 0xcb };
 
 static inline bool is_short_string(uint8_t first)
 {
     return (first & 0xe0) == 0xa0;
 }
 
-/* Returns the size of the null, boolean, integer or string of up to 31 bytes that starts with this
- * byte, or 0 for anything else. */
+/* Returns the size of the null, boolean, integer, float64 or string of up to 31 bytes that starts
+ * with this byte, or 0 for anything else. */
 static inline size_t short_scalar_bytes(uint8_t first)
 {
-    static const uint8_t wide[32] = {1, 0, 1, 1, [0x0c] = 2, 3, 5, 9, 2, 3, 5, 9};
+    static const uint8_t wide[32] = {1, 0, 1, 1, [FLOAT64_FORM & 0x1f] = 9, 2, 3, 5, 9, 2, 3, 5, 9};
     if (is_short_string(first))
         return first - 0x9fU;
     if (first < 0x80 || first >= 0xe0)

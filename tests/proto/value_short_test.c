@@ -36,6 +36,29 @@ static void test_each_scalar_is_skipped_as_it_is_decoded(void **state)
     }
 }
 
+static void test_short_containers_are_skipped_with_their_members(void **)
+{
+    for (uint8_t first = 0x80; first < 0xa0; first++) {
+        const uint8_t padded[PADDED_BYTES] = {0x91, first};
+        const size_t size = 2 + (size_t)(first & 0x0f) * (first < 0x90 ? 2 : 1);
+        for (size_t readable = 0; readable <= PADDED_BYTES; readable++) {
+            struct value_cursor cursor = {padded, padded + readable};
+            assert_int_equal(value_skip(&cursor), readable < size ? PAWL_E_INVALID : PAWL_OK);
+            assert_int_equal(cursor.at - padded, readable < size ? 0 : size);
+        }
+    }
+}
+
+static void test_nan_is_rejected_and_infinity_is_not(void **)
+{
+    for (unsigned sign = 0; sign <= 0x80; sign += 0x80) {
+        uint8_t padded[PADDED_BYTES] = {0x91, 0xcb, (uint8_t)(sign | 0x7f), 0xf0};
+        assert_int_equal(padded_check(padded, NULL), PAWL_OK);
+        padded[9] = 1;
+        assert_int_equal(padded_check(padded, NULL), PAWL_E_INVALID);
+    }
+}
+
 static void test_invalid_utf8_is_found_at_every_position(void **state)
 {
     (void)state;
@@ -80,6 +103,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_each_scalar_is_skipped_as_it_is_decoded),
+        cmocka_unit_test(test_short_containers_are_skipped_with_their_members),
+        cmocka_unit_test(test_nan_is_rejected_and_infinity_is_not),
         cmocka_unit_test(test_invalid_utf8_is_found_at_every_position),
         cmocka_unit_test(test_keys_are_distinct_strings),
         cmocka_unit_test(test_limits_are_exact),
