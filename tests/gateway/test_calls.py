@@ -135,6 +135,10 @@ def test_one_request_serves_the_workers_of_several_namespaces(test: Any) -> None
                     path=ALL_CALLS) == [400, 409, 400, 400, 400, 200]
     assert send(gateway, waiting('a'))[0]['body']['output'] == [7]
 
+    # An error with a NUL character is repaired, as in a request of its own.
+    repeated = reporting(step, outcome='failed', error={'title': 'a\0b'})
+    assert statuses(gateway, repeated, path=ALL_CALLS) == [200]
+
     # A revocation also ends a poll that is already waiting.
     token = token_of(test, 'worker', 'serve:work', 'shop')
     pending = gateway.send('POST', ALL_CALLS, token=token, json={'calls': [

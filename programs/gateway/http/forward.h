@@ -21,8 +21,10 @@ enum { FORWARD_HEADERS_MAX = 5 };
 /* Strings must live in the request's arena. */
 struct forward {
     struct route route;
-    struct bytes query;  /* percent-encoded */
-    struct bytes parsed; /* optional, in addition to the text: the body as a value; it is copied */
+    struct bytes query; /* percent-encoded */
+    /* Optional: the body as a value, which is copied. The text can then be empty, unless the
+     * handler or the request ID needs it. */
+    struct bytes parsed;
     /* They replace all headers of the request. Those without a value are absent. */
     struct {
         const char *name, *value;

@@ -210,7 +210,7 @@ static enum pawl_error body_read(const struct operation *operation, const struct
                                  struct arena *arena, struct input *input, struct pawl_diag *diag)
 {
     const struct bytes body = message->body;
-    if (body.size == 0)
+    if (body.size == 0 && input->parsed.size == 0)
         return operation->needs_body ? diag_fail(diag, PAWL_E_INVALID, "the request needs a body")
                                      : PAWL_OK;
     if (operation->body_count == 0)

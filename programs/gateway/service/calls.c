@@ -21,7 +21,17 @@ static const char combinable[] =
     "startWorkflow,signalWorkflow,signalRun,signalWithStart,getWorkflowResult,getRunResult,"
     "pollSteps,reportSteps";
 
+/* Their handlers accept a parsed body without its text. */
+static const char textless[] = "startWorkflow,pollSteps,reportSteps";
+
+/* The members of one call. Those that are absent are empty. */
+struct item {
+    struct bytes method, path, key, traceparent, started_run, body;
+    int64_t wait_ms;
+};
+
 struct calls {
+    bool may_have_nul;
     uint32_t count, answered_count;
     struct {
         struct exchange *exchange; /* NULL once it is freed */
@@ -93,11 +103,33 @@ static void call_answered(struct request *request)
         stream_flush(parent, lines_sent);
 }
 
-/* Returns NULL without memory. */
-static struct exchange *call_new(struct exchange *parent, struct bytes item, uint32_t index)
+/* One pass over the members, because the body can be large. */
+static struct item item_read(struct bytes value)
 {
-    const struct bytes path = value_map_string(item, BYTES_LITERAL("path"));
-    const struct bytes method = value_map_string(item, BYTES_LITERAL("method"));
+    struct item item = {};
+    for (struct members at = members_of(value); members_next(&at);) {
+        if (text_is(at.key, "method"))
+            (void)value_string(at.value, &item.method);
+        else if (text_is(at.key, "path"))
+            (void)value_string(at.value, &item.path);
+        else if (text_is(at.key, "idempotencyKey"))
+            (void)value_string(at.value, &item.key);
+        else if (text_is(at.key, "traceparent"))
+            (void)value_string(at.value, &item.traceparent);
+        else if (text_is(at.key, "startedRun"))
+            (void)value_string(at.value, &item.started_run);
+        else if (text_is(at.key, "waitMs"))
+            (void)value_integer(at.value, &item.wait_ms);
+        else if (text_is(at.key, "body"))
+            item.body = at.value;
+    }
+    return item;
+}
+
+/* Returns NULL without memory. */
+static struct exchange *call_new(struct exchange *parent, const struct item *item, uint32_t index)
+{
+    const struct bytes path = item->path, method = item->method;
     char target[2 * HEAD_BYTES_MAX];                     /* the schema bounds both parts */
     const char *shared = parent->request.namespace_name; /* NULL if each path names its own */
     snprintf(target, sizeof target, "/v1/namespaces/%s%s%.*s", shared != NULL ? shared : "",
@@ -133,21 +165,33 @@ static enum pawl_error call_route(struct exchange *call, struct route *route_out
     return PAWL_OK;
 }
 
-static void call_run(struct exchange *call, struct bytes item, struct share_claim *share)
+static const char *header_keep(struct request *request, struct bytes text)
+{
+    return text.data != NULL ? (const char *)request_keep(request, text).data : NULL;
+}
+
+/* A large body is shrunk from its text, and a report with a NUL character is repaired in it. */
+static bool needs_text(const struct exchange *call, struct bytes body)
+{
+    const struct calls *calls = call->part.parent->request.state;
+    return body.size > VALUE_BYTES_MAX || calls->may_have_nul ||
+           !list_has(textless, bytes_string(call->request.operation->id));
+}
+
+static void call_run(struct exchange *call, const struct item *item, struct share_claim *share)
 {
     struct request *request = &call->request;
-    const struct bytes value = value_member(item, "body");
+    const struct bytes value = item->body;
     char prefer[32];
-    snprintf(prefer, sizeof prefer, "wait=%u",
-             (unsigned)(request_member_integer(item, "waitMs", 0) + 999) / 1000);
+    snprintf(prefer, sizeof prefer, "wait=%u", (unsigned)(item->wait_ms + 999) / 1000);
     struct forward forward = {
         .query = call->query,
         .parsed = value,
         .headers = {{"Content-Type", "application/json"},
-                    {"Idempotency-Key", request_member_text(request, item, "idempotencyKey")},
-                    {"traceparent", request_member_text(request, item, "traceparent")},
-                    {"Pawl-Started-Run", request_member_text(request, item, "startedRun")},
-                    {"Prefer", (const char *)request_keep(request, bytes_string(prefer)).data}}};
+                    {"Idempotency-Key", header_keep(request, item->key)},
+                    {"traceparent", header_keep(request, item->traceparent)},
+                    {"Pawl-Started-Run", header_keep(request, item->started_run)},
+                    {"Prefer", header_keep(request, bytes_string(prefer))}}};
     const enum pawl_error error = call_route(call, &forward.route);
     if (error != PAWL_OK) {
         request_fail(request, error, "%s", request->diag.text);
@@ -157,10 +201,11 @@ static void call_run(struct exchange *call, struct bytes item, struct share_clai
     if (call->part.index > 0 && !authenticate_admit_part(call, share))
         return;
     struct buffer body = {0};
-    if (value.size > 0)
+    if (value.size > 0 && needs_text(call, value))
         json_write(value, JSON_COMPACT, &body);
-    if (body.size > SMALL_BYTES) /* replaces a part of the request's claim */
-        share_force(&call->body_share, request->holder, RESOURCE_BODIES, body.size);
+    const size_t size = body.size > 0 ? body.size : value.size;
+    if (size > SMALL_BYTES) /* replaces a part of the request's claim */
+        share_force(&call->body_share, request->holder, RESOURCE_BODIES, size);
     request_forward(request, &forward, &body);
 }
 
@@ -174,6 +219,7 @@ void service_calls(struct request *request)
         return;
     }
     calls->count = items.count;
+    calls->may_have_nul = strstr((const char *)request->raw_body.data, "\\u0000") != NULL;
     request->state = calls;
     request_on_end(request, request_ended);
     request_add_header(request, "X-Accel-Buffering", "no"); /* for nginx */
@@ -181,9 +227,10 @@ void service_calls(struct request *request)
     stream_begin(parent);
     text_append(&parent->out, "\n"); /* shows the client that no proxy buffers the stream */
     for (uint32_t i = 0; parent->phase == PHASE_STREAMING && members_next(&items); i++) {
-        calls->each[i].exchange = call_new(parent, items.value, i);
+        const struct item item = item_read(items.value);
+        calls->each[i].exchange = call_new(parent, &item, i);
         if (calls->each[i].exchange != NULL)
-            call_run(calls->each[i].exchange, items.value, &calls->each[i].share);
+            call_run(calls->each[i].exchange, &item, &calls->each[i].share);
         else
             stream_end(parent, false);
     }
