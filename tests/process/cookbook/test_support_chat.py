@@ -41,7 +41,8 @@ def python(tmp_path_factory):
     folder = tmp_path_factory.mktemp('venv')
     subprocess.run([sys.executable, '-m', 'venv', folder], check=True)
     subprocess.run([folder / 'bin/python', '-m', 'pip', 'install', '--quiet', '--no-compile',
-                    'httptools==0.9.0', 'httpx==0.28.1', '-r', f'{EXAMPLE}/requirements.txt'],
+                    'httptools==0.9.0', 'httpx==0.28.1', 'msgspec==0.22.0',
+                    '-r', f'{EXAMPLE}/requirements.txt'],
                    check=True)
     return str(folder / 'bin/python')
 
