@@ -1,17 +1,20 @@
+import collections
 import datetime
 import decimal
 import enum
 import json
 import math
 import uuid
-from dataclasses import dataclass, field
+from dataclasses import InitVar, dataclass, field
 from typing import Any, Literal, TypedDict
 
 import pydantic
 import pytest
 
 from pawl import register_shapes
-from pawl._values import convert, encode, to_json
+from pawl._values import convert, encode, parse, to_json
+from pawl._values.encoding import stable_text
+from pawl._values.sets import SortedSet
 
 
 class Size(enum.Enum):
@@ -45,7 +48,8 @@ class Order:
 ORDER = Order(uuid.uuid4(), Customer(fullName="Ada"), [Line(decimal.Decimal("0.10"), Size.SMALL)],
               datetime.datetime(2030, 1, 2, tzinfo=datetime.UTC), (1, 2), "web")
 CYCLE = []
-CYCLE.append(CYCLE)
+CYCLE += [CYCLE] * 100
+DEEP = json.loads("[" * 40 + "1" + "]" * 40)
 
 
 def test_a_typed_value_survives_the_round_trip():
@@ -77,11 +81,88 @@ def test_a_mismatch_names_its_place(change, message):
 @pytest.mark.parametrize(("value", "message"), [
     (float("nan"), "NaN"), ([float("inf")], "infinity"), ({"a": {1}}, "type set"),
     (object(), "type object"), ("\ud800", "lone surrogate"), ({"\udfff": 1}, "lone surrogate"),
+    ([Line(1, 1), Line(1, 1, math.nan)], "NaN"), ([1, {1: (-math.inf,)}], "NaN"),
+    ([Line({1}, 1)], "type set"), (datetime.time(1), "type time"), ({1: "\ud800"}, "surrogate"),
     ([2**64], "64 bits"), (-(2**63) - 1, "64 bits"), (CYCLE, "Circular"), ({(1, 2): 3}, "keys"),
 ], ids=lambda value: ascii(value)[:20])
 def test_what_pawl_cannot_store_is_rejected(value, message):
     with pytest.raises(ValueError, match=f"cannot be serialised: .*{message}"):
         encode(value)
+
+
+class Coded(int, enum.Enum):
+    def __new__(cls, number, code):
+        member = int.__new__(cls, number)
+        member._value_ = code
+        return member
+
+    ONE = 1, 100
+
+
+@pytest.mark.parametrize("part", [
+    ORDER, ORDER.placed, ORDER.lines, (), (1, (2, Size.SMALL)), {1: ORDER, None: 2}, {"a": ORDER},
+    {}, DEEP, Coded.ONE, enum.StrEnum("Colour", "RED").RED, frozendict(a=(1,)), 0.5,
+    "é\x00\x7f", collections.OrderedDict(a=b"a"), collections.namedtuple("Point", "x")(Size.SMALL),
+], ids=lambda part: ascii(part)[:20])
+def test_each_part_is_written_as_json_would_write_it(part):
+    value = [part, 1, {"a": part, "b": None}, [part, part], {"c": [2.5]}, Line(part, [part])]
+    before = repr(value)
+    assert encode(value) == stable_text(value) and repr(value) == before
+
+
+def test_a_model_is_dumped_once():
+    model = pydantic.create_model("Lazy", items=(collections.abc.Iterable[int], ...))
+    assert to_json([model(items=iter([1])), {1: 2}]) == [{"items": [1]}, {"1": 2}]
+
+
+@pytest.mark.parametrize("text", [
+    b"[18446744073709551615,-9223372036854775808,100000000000000000001]", b"[1e23,-0.0,-0,3.0]",
+    b'"\\ud800"', b'{"a":1,"a":2}', b"[5e-324,0.1,1.7976931348623157e308]",
+])
+def test_parsing_changes_no_value(text):
+    assert repr(parse(text)) == repr(json.loads(text))
+
+
+def test_the_order_of_a_set_does_not_follow_the_notation_of_numbers():
+    assert list(SortedSet({(1e-05,), (0.5,)})) == [(0.5,), (1e-05,)]
+
+
+@dataclass
+class Item:
+    price: decimal.Decimal | None
+    size: Size
+    weight: float = 0.0
+    tags: list[str] = field(default_factory=list)
+
+
+@dataclass(kw_only=True)
+class Named(Item):
+    count: int = 0
+
+
+@dataclass
+class Scaled:
+    factor: InitVar[int] = 1
+    weight: float = 0.0
+
+
+@pytest.mark.parametrize("kind", [Item, Named, Scaled])
+@pytest.mark.parametrize("last", [
+    {"price": None, "size": "s", "weight": 1, "tags": [], "count": 1, "extra": 1},
+    {"price": 2, "size": "s", "weight": 1.5, "tags": ["b"], "count": 1},
+    {"price": "3", "size": "s"},
+])
+def test_a_long_list_is_read_like_its_items(kind, last):
+    items = [{"price": "1.50", "size": "s", "weight": 0.5, "tags": ["a"], "count": 2}] * 9 + [last]
+    expected = [convert(item, kind, "input") for item in items]
+    assert repr(convert(items, list[kind], "input")) == repr(expected)
+
+
+@pytest.mark.parametrize("change", [{"price": "free"}, {"size": None}, {"weight": True}])
+def test_a_mismatch_in_a_long_list_names_its_item(change):
+    item = {"price": "1", "size": "s", "weight": 0.5, "tags": []}
+    with pytest.raises(ValueError, match=rf"input\[9\].{next(iter(change))} must be"):
+        convert([item] * 9 + [item | change], list[Item], "input")
 
 
 def test_all_kinds_of_bytes_become_base64():

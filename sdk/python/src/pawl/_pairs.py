@@ -10,11 +10,11 @@ and the ordinary request that follows meets the error again.
 """
 
 import contextlib
-import json
 from typing import Any
 
 from pawl._gateways import Request
 from pawl._responses import STREAM_TYPE, Form
+from pawl._values import parse
 
 QUICK_STEP_SECONDS = 0.002
 QUICK_STEPS_MIN = 8  # in a row, so that a worker with slow handlers delays no poll
@@ -49,7 +49,7 @@ class Pair:
         forms, found = {_REPORT: report_form, _POLL: poll_form}, {}
         for text in filter(None, self._response.split(b"\n")):
             with contextlib.suppress(ValueError, RecursionError, LookupError, TypeError):
-                line = json.loads(text)
+                line = parse(text)
                 index, body = line["index"], line["body"]
                 if line["status"] == 200 and isinstance(body, dict) and forms[index](body):
                     found[index] = body

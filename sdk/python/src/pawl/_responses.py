@@ -2,13 +2,13 @@
 
 import datetime
 import email.utils
-import json
 import ssl
 import time
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from pawl._errors import PawlError, Rejected, WorkflowFailed
+from pawl._values import parse
 
 Form = Callable[[dict[str, Any]], bool]
 """Recognises the answer to a request."""
@@ -66,7 +66,7 @@ def decode(
 ) -> Any:
     """Return the value of a response, or raise its error. `form` is None for any route."""
     try:
-        value = json.loads(body)
+        value = parse(body)
     except (ValueError, RecursionError):
         value = None
     is_success = 200 <= status < 300

@@ -70,7 +70,7 @@ class Run(contextlib.ExitStack):
             self.workers[index] = self.new_worker()
         worker, count = self.workers[index], len(self.turns)
         worker.replay(*read_turns(self.page, worker.number))
-        return worker.take_turn(count, copy.deepcopy(inputs), f"f{count + 1}")
+        return to_json(worker.take_turn(count, copy.deepcopy(inputs), f"f{count + 1}"))
 
     def page(self, after):
         return {"turns": self.turns[after:after + 2], "count": len(self.turns)}

@@ -8,13 +8,14 @@ import pawl
 from pawl._function.execution import Execution
 from pawl._function.replay import replay_turns
 from pawl._function.testing import runtime_warnings
+from pawl._values import to_json
 
 START = {"input": "start", "at": 0, "value": None, "run": "r", "workflowId": "w", "startedBy": ""}
 
 
 def first_turn(function):
     with contextlib.closing(Execution(function, "1.0.0", runtime_warnings())) as execution:
-        turn = execution.take_turn(0, [START], "fence")
+        turn = to_json(execution.take_turn(0, [START], "fence"))
     return turn | {"fence": "fence", "events": [START, *turn["events"][1:]]}
 
 

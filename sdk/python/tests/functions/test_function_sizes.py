@@ -19,6 +19,7 @@ from pawl._function.execution import Execution, read_turns
 from pawl._function.host import Host, _as_recorded
 from pawl._function.registry import Registry
 from pawl._function.replay import replay_open_runs
+from pawl._values import encode, to_json
 from pawl.testing import Sandbox
 
 work, go = pawl.step("work"), pawl.signal("go")
@@ -43,7 +44,7 @@ class Turns:
 
     def take(self, *inputs):
         fence = f"f{self.execution.number + 1}"
-        turn = self.execution.take_turn(self.execution.number, inputs, fence)
+        turn = to_json(self.execution.take_turn(self.execution.number, inputs, fence))
         whole = {each.get("id"): each for each in inputs}
         events = [whole[each.get("id")] if "input" in each else each for each in turn["events"]]
         self.recorded.append(turn | {"fence": fence, "events": events})
@@ -426,7 +427,7 @@ class Held:
                                      fence=f"f{len(turns) + 1}")
         host.submit([types.SimpleNamespace(
             held=self, step=step, operation=None, answer={"turn": verdict},
-            encode_report=lambda _outcome, **members: json.dumps(members))])
+            encode_report=lambda _outcome, **members: encode(members))])
 
         turn = json.loads(self._reports.get(timeout=120))["turn"]
         if verdict == "accepted":

@@ -17,6 +17,7 @@ import pytest
 import pawl
 from pawl._declared.delivery import Warnings
 from pawl._function.execution import Execution
+from pawl._values import to_json
 
 work, other, go = pawl.step("work"), pawl.step("other"), pawl.signal("go")
 PROBLEM = {"type": "validation", "status": 402, "detail": "no"}
@@ -45,7 +46,7 @@ class Run:
 
     def take(self, inputs):
         number = len(self.turns)
-        self.turn = self.execution.take_turn(number, inputs, f"f{number}")
+        self.turn = to_json(self.execution.take_turn(number, inputs, f"f{number}"))
         turn = json.loads(json.dumps(self.turn)) | {"fence": f"f{len(self.turns)}"}
         turn["events"] = [inputs[0] if "input" in each else each for each in turn["events"]]
         self.turns.append(turn)

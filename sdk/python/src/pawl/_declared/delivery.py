@@ -1,15 +1,14 @@
 """Tells the user if a value would not arrive as it was sent."""
 
-import json
 import threading
 from collections.abc import Callable
 from typing import Any
 from warnings import showwarning
 
-from pawl._values import convert, to_json
+from pawl._values import convert, parse, to_json
 from pawl._values.classes import check_classes, may_change
 from pawl._values.comparison import changes, may_differ
-from pawl._values.encoding import to_text
+from pawl._values.encoding import Written, written
 from pawl._values.losses import SECRET_REMEDY, masked_secrets
 
 
@@ -36,9 +35,9 @@ class Warnings:
             showwarning(raised, RuntimeWarning, __file__, 0)
 
 
-def _warn_of_secret(value: Any, written: Any, subject: str, warnings: Warnings) -> None:
-    """Warn if `written`, the JSON of a value, has asterisks in place of a secret."""
-    if path := next(masked_secrets(value, written, "value"), None):
+def _warn_of_secret(value: Any, data: Any, subject: str, warnings: Warnings) -> None:
+    """Warn if `data`, the JSON of a value, has asterisks in place of a secret."""
+    if path := next(masked_secrets(value, data, "value"), None):
         warnings.add(subject, f"{path} arrives with another value, because a secret is sent as "
                               f"asterisks; if the receiver reads it, {SECRET_REMEDY}")
 
@@ -48,14 +47,21 @@ def delivered(value: Any, target: Any, subject: str, warnings: Warnings) -> byte
 
     Raises ValueError if JSON cannot hold it, or if it would arrive as another class.
     """
-    text = to_text(value, target)
-    if may_change(value, target) or may_differ(value, target):
-        check_delivery(value, json.loads(text), target, subject, warnings)
-    return text
+    sent = written(value, target)
+    check_delivery(value, sent, target, subject, warnings)
+    return sent.text
 
 
-def check_delivery(value: Any, data: Any, target: Any, subject: str, warnings: Warnings) -> None:
-    """The checks of `delivered`, for a value whose JSON is `data`."""
+def check_delivery(
+    value: Any, sent: Written, target: Any, subject: str, warnings: Warnings
+) -> None:
+    """The checks of `delivered`, for a value whose JSON is `sent`."""
+    if sent.is_plain and target in (Any, object, type(value)):
+        return
+    if not (may_change(value, target) or may_differ(value, target)):
+        return
+
+    data = parse(sent.text)
     check_classes(value, data, target)
     if not may_differ(value, target):
         return

@@ -3,7 +3,6 @@
 import contextvars
 import datetime
 import functools
-import json
 import math
 import re
 import sys
@@ -12,8 +11,7 @@ from typing import Any, Protocol
 
 from pawl._declared.guards import source_line
 from pawl._errors import message_of
-from pawl._values.encoding import NotPlain, plain_copy, to_text
-from pawl._values.losses import has_mask
+from pawl._values.encoding import parse, written
 
 Json = dict[str, Any]
 Duration = float | datetime.timedelta
@@ -82,8 +80,8 @@ performer: contextvars.ContextVar[Performer] = contextvars.ContextVar("pawl.perf
 class Operation[Result](Coroutine[Any, Any, Result]):
     """A step, a wait or a child workflow. It starts when it is awaited, or when its task starts."""
 
-    __slots__ = ("_coroutine", "_performer", "arguments", "declaration", "has_mask", "is_plain",
-                 "name", "read", "source", "target", "use", "value")
+    __slots__ = ("_coroutine", "_performer", "declaration", "name", "read", "source", "target",
+                 "use", "value", "written")
 
     def __init__(
         self, name: str, arguments: Any, read: Callable[[Any], Result], use: Json | None = None,
@@ -93,11 +91,7 @@ class Operation[Result](Coroutine[Any, Any, Result]):
         self._coroutine: Coroutine[Any, Any, Result] | None = None
         caller = sys._getframe(2)
         self.name = name
-        try:
-            self.arguments, self.is_plain, self.has_mask = plain_copy(arguments), True, False
-        except NotPlain:
-            text = to_text(arguments, target)
-            self.arguments, self.is_plain, self.has_mask = json.loads(text), False, has_mask(text)
+        self.written = written(arguments, target)
         self.value = arguments  # as the function passed them
         self.target = target  # the type that their receiver declares
         self.read = read
@@ -107,6 +101,11 @@ class Operation[Result](Coroutine[Any, Any, Result]):
         self._performer = performer.get(None)
         if not (self._performer or sys.is_finalizing()):
             raise RuntimeError(f"{name} can be called only by a workflow function")
+
+    @property
+    def arguments(self) -> Any:
+        """A new copy of the arguments, as JSON data."""
+        return parse(self.written.text)
 
     def __await__(self) -> Generator[Any, Any, Result]:
         return (yield from self._started().__await__())

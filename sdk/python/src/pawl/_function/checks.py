@@ -9,7 +9,7 @@ from pawl._declared.operations import Operation
 from pawl._function.inline import Inline
 from pawl._function.losers import Work
 from pawl._logs import log
-from pawl._values.losses import SECRET_REMEDY, certain_losses, masked_secrets
+from pawl._values.losses import SECRET_REMEDY, certain_losses, has_mask, masked_secrets
 
 
 @functools.lru_cache(maxsize=4096)
@@ -36,7 +36,7 @@ def check_secrets(operation: Operation[Any]) -> None:
     """Raise ValueError if an operation would receive asterisks in place of a secret."""
     if isinstance(operation.declaration, Inline):  # A closure receives the value itself.
         return
-    if not operation.has_mask:
+    if operation.written.is_plain or not has_mask(operation.written.text):
         return
     if path := next(masked_secrets(operation.value, operation.arguments, "value"), None):
         raise ValueError(f"{operation.name} has not run, because it would receive asterisks for "

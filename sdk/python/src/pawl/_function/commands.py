@@ -7,6 +7,7 @@ from typing import Any
 
 from pawl._declared.operations import Json, Operation, given
 from pawl._values.differences import Difference, Origin, differences, excerpt
+from pawl._values.encoding import Written, parse
 from pawl._values.renames import Rename, renames
 
 # Options, durations, messages and source lines can change while a run is open.
@@ -24,6 +25,12 @@ class Command:
     target: Any = Any
     """The type that the receiver declares for that data."""
     wait_for_depth: int = 0
+
+    def for_replay(self) -> Command:
+        """Parse the arguments. A new turn needs only their text."""
+        if isinstance(arguments := self.members.get("arguments"), Written):
+            self.members["arguments"] = parse(arguments.text)
+        return self
 
     def compare(self, recorded: Json) -> list[Difference] | None:
         """Return the differences in the data, or None if `recorded` is another command."""
@@ -59,16 +66,16 @@ def _step(operation: Operation[Any], use: Json, calls: Container[str]) -> Json:
                     attemptTimeoutMs=use.get("attemptTimeoutMs"))
     is_declared = use["kind"] == "step"
     if is_declared and operation.name in calls:
-        return command | {"call": operation.name, "arguments": operation.arguments}
+        return command | {"call": operation.name, "arguments": operation.written}
 
     compensation = use.get("compensate", {})
     if "arguments" in use or compensation.keys() & {"arguments", "retries"}:
         raise ValueError(f"{operation.name} has arguments, or a compensation with options; declare "
                          "it with pawl.step, and list it in calls= of a new version")
     if is_declared:
-        command |= {"type": use["type"], "arguments": operation.arguments}
+        command |= {"type": use["type"], "arguments": operation.written}
     elif operation.declaration.has_input:
-        command["arguments"] = operation.arguments
+        command["arguments"] = operation.written
     return command | given(atMostOnce=use.get("atMostOnce"), compensate=compensation.get("type"),
                            compensateUnknown=use.get("compensateUnknown"),
                            harmless=use.get("harmless"), commit=use.get("commit"))
@@ -76,26 +83,29 @@ def _step(operation: Operation[Any], use: Json, calls: Container[str]) -> Json:
 
 def describe(operation: Operation[Any], calls: Container[str], started_by: str) -> Json:
     """Return the members of an operation's command, without `id`. Raises ValueError."""
-    use, arguments = operation.use or {}, operation.arguments
+    use = operation.use or {}
     command: Json
     match use.get("kind"), operation.name:
         case "step" | "inline", _:
             command = _step(operation, use, calls)
         case "child", _:
             version = None if use["version"] == "latest" else use["version"]
-            command = {"command": "child", "workflow": use["workflow"], "arguments": arguments}
+            command = {"command": "child", "workflow": use["workflow"],
+                       "arguments": operation.written}
             command |= given(version=version, detach=not use["wait"] or None,
                              workflowId=use.get("workflowId"), commit=use.get("commit"))
         case "event", _:
             command = {"command": "listen", "type": use["type"],
-                       "correlate": arguments["correlate"], **given(since=use.get("since"))}
+                       "correlate": operation.arguments["correlate"],
+                       **given(since=use.get("since"))}
         case "human", _:
-            task = given(**arguments, form=use.get("form"))
+            task = given(**operation.arguments, form=use.get("form"))
             task.pop("timeoutMs", None)
             if use.get("exceptStarter") and started_by:
                 task["except"] = [*task["except"], started_by]
             command = {"command": "human", "arguments": task}
         case None, "signal":
+            arguments = operation.arguments
             command = {"command": "signal", "workflowId": arguments["workflowId"],
                        "type": arguments["type"], "arguments": arguments.get("data")}
         case _:

@@ -320,7 +320,8 @@ class Execution:
                                    "and accepting continues the run without that value")
 
     def _repeat_command(self, recorded: Json, changes: Changes) -> None:
-        issued = self._operations.outbox.popleft() if self._operations.outbox else None
+        outbox = self._operations.outbox
+        issued = outbox.popleft().for_replay() if outbox else None
         found = issued.compare(recorded) if issued else None
         if issued and found is not None and "arguments" in issued.members:
             subject = f"the arguments of {issued.members['name']}"
@@ -338,7 +339,7 @@ class Execution:
 
     def _check_sent(self) -> None:
         if self._operations.outbox:
-            now = self._operations.outbox[0].members
+            now = self._operations.outbox[0].for_replay().members
             raise self._mismatch(now, f"now issues {shown(now)}, which the history lacks")
 
     def _mismatch(self, command: Json | None, message: str) -> WorkflowCodeError:

@@ -3,12 +3,13 @@
 import asyncio
 import collections
 import functools
-import json
 import queue
 import threading
 import time
 from collections.abc import Awaitable, Callable
 from typing import Any, NamedTuple
+
+import msgspec
 
 from pawl._declared.operations import Json, WorkflowCodeError
 from pawl._errors import PawlError, StepCancelled, StepError
@@ -105,13 +106,13 @@ def _recorded_number(text: str) -> float:
     return int(number) if number.is_integer() else number
 
 
-_decode_recorded = json.JSONDecoder(parse_float=_recorded_number).decode
+_decode_recorded = msgspec.json.Decoder(float_hook=_recorded_number).decode
 
 
 def _as_recorded(report: bytes) -> Json:
     """Return a report as a replay will read it, where 3.0 is 3. It is empty if that is unsure."""
     try:
-        members: Json = _decode_recorded(report.decode())
+        members: Json = _decode_recorded(report)
     except ValueError:
         return {}
     return members

@@ -6,7 +6,6 @@ import contextvars
 import functools
 import hashlib
 import inspect
-import json
 import typing
 import weakref
 from collections.abc import Awaitable, Callable, Mapping
@@ -47,7 +46,7 @@ from pawl._function.operations import Open, Operations
 from pawl._function.tasks import Task, count_wait, current_lineage, outlast_cancels
 from pawl._function.twins import Twins
 from pawl._problems import data_members
-from pawl._values import convert, to_json
+from pawl._values import convert, parse, to_json
 from pawl._values.defaults import Defaults
 from pawl._values.differences import Origin
 from pawl._values.encoding import CutText
@@ -702,10 +701,10 @@ class Program:
 
     def _check_input(self, operation: Operation[Any]) -> None:
         target, subject = operation.target, f"the input of {operation.name}"
-        if target in (Any, object) or (operation.is_plain and target is type(operation.value)):
+        if target in (Any, object):
             return
         try:
-            check_delivery(operation.value, operation.arguments, target, subject, self._warnings)
+            check_delivery(operation.value, operation.written, target, subject, self._warnings)
         except ValueError as error:
             raise ValueError(f"{subject} {error}") from None
 
@@ -713,7 +712,7 @@ class Program:
         try:
             if self.is_replaying or target is Any:
                 return to_json(value, target)
-            return json.loads(delivered(value, target, subject, self._warnings))
+            return parse(delivered(value, target, subject, self._warnings))
         except ValueError as error:
             kind = CutText if isinstance(error, CutText) else ValueError
             raise kind(f"{subject} {error}") from None

@@ -10,6 +10,7 @@ import enum
 import functools
 import json
 import logging
+import operator
 import re
 import reprlib
 import types
@@ -71,6 +72,7 @@ _FROM_OBJECT: dict[Any, Any] = {
     dict: dict, frozendict: frozendict, abc.Mapping: dict, abc.MutableMapping: dict,
     collections.OrderedDict: collections.OrderedDict,
 }
+_COLUMN_ITEMS_MIN = 8
 _PLAIN = (*_SCALARS, Any, object, list, dict, typing.Literal, types.UnionType)
 
 
@@ -305,6 +307,43 @@ def _to_dataclass(value: dict[str, Any], target: Any, path: str) -> Any:
     return result
 
 
+@per_type
+def _positional_plan(target: Any) -> list[_Member] | None:
+    """Return the plan of a dataclass whose constructor takes exactly its fields, by position."""
+    plan, code = _final_plan(target), getattr(target.__init__, "__code__", None)
+    if not (plan and code and target.__new__ is object.__new__):
+        return None
+    names = [field.name if field.is_argument else None for field in fields(target)]
+    is_exact = names == list(code.co_varnames[1:code.co_argcount])
+    return list(map(_Member._make, plan)) if is_exact else None
+
+
+def _to_column(items: list[Any], member: _Member, path: str) -> list[Any]:
+    """Convert one field of all dataclasses in the list at `path`."""
+    kinds, parse = set(map(type, items)), member.parse
+    if kinds <= member.unchanged:
+        return items
+    if parse and kinds - member.unchanged == {str}:
+        with contextlib.suppress(ValueError, ArithmeticError):
+            return [item if item is None else parse(item) for item in items]
+    return [convert(item, member.hint, f"{path}[{i}].{member.name}")
+            for i, item in enumerate(items)]
+
+
+def _to_dataclasses(value: list[Any], target: Any, path: str) -> list[Any] | None:
+    """Convert a long list field by field, which is faster. Return None if it is irregular."""
+    plan = len(value) >= _COLUMN_ITEMS_MIN and type(target) is type and _positional_plan(target)
+    if not plan or set(map(type, value)) != {dict}:
+        return None
+    try:
+        columns = [list(map(operator.itemgetter(member.name), value)) for member in plan]
+    except KeyError:
+        return None
+
+    columns = [_to_column(*pair, path) for pair in zip(columns, plan, strict=True)]
+    return [target(*row) for row in zip(*columns, strict=True)]
+
+
 def _to_typed_dict(value: dict[str, Any], target: Any, path: str) -> dict[str, Any]:
     result = check_record(value, target, path)
     named, extra = _converted_items(target)
@@ -346,6 +385,8 @@ def _to_items(
     value: list[Any], kind: Any, arguments: tuple[Any, ...], path: str
 ) -> list[Any]:
     if kind is not tuple or not arguments or arguments[-1] is ...:
+        if arguments and (records := _to_dataclasses(value, arguments[0], path)):
+            return records
         arguments = (arguments or (Any,))[:1] * len(value)
     if len(arguments) != len(value):
         raise ValueError(f"{path} must have {len(arguments)} items, not {len(value)}")

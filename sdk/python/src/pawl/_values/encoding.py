@@ -1,4 +1,8 @@
-"""Writes Python values as JSON."""
+"""Writes Python values as JSON, and parses JSON.
+
+msgspec is several times faster than `json`, but has other rules: it writes a NaN as null, a set in
+any order, and UTC as Z. It therefore writes only plain data, and `json` decides the rare cases.
+"""
 
 import base64
 import collections
@@ -8,14 +12,19 @@ import datetime
 import decimal
 import enum
 import functools
+import itertools
 import json
 import logging
 import math
+import operator
 import re
 import uuid
 from collections.abc import Collection, Mapping, Set
 from typing import Any
 
+import msgspec
+
+from pawl._values.columns import DEPTH_MAX, Column, with_replacements
 from pawl._values.losses import SECRET_REMEDY, masked_secrets
 from pawl._values.traits import is_closed, per_type, writes_own_json
 
@@ -24,12 +33,20 @@ _INTEGERS = range(-(2**63), 2**64)
 _DIGITS_TO_ZEROS = bytes.maketrans(b"123456789", b"0" * 9)
 _LONG_NUMBER = b"0" * 19
 _NOT_FINITE = "JSON has no NaN or infinity"
-_PLAIN_DEPTH_MAX = 32
+_KNOWN_TO_JSON = (float, list, tuple, dict, frozendict)  # also their subclasses
 _SURROGATE = re.compile("[\ud800-\udfff]")
 
 
 class CutText(ValueError):
     """A string has half of a character."""
+
+
+@dataclasses.dataclass(slots=True)
+class Written:
+    """A value as checked JSON. Within another value, `encode` inserts its text."""
+
+    text: bytes
+    is_plain: bool
 
 
 def _check_nulls(dumped: Any, original: Any) -> None:
@@ -87,9 +104,51 @@ def _check_integer(digits: str) -> None:
         raise ValueError(f"the integer {digits} does not fit into 64 bits; send it as a string")
 
 
+def _check_integers(text: bytes) -> None:
+    if _LONG_NUMBER in text.translate(_DIGITS_TO_ZEROS):
+        json.loads(text, parse_int=_check_integer)
+
+
 _encode = json.JSONEncoder(
     ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_replacement
 ).encode
+_parse = msgspec.json.Decoder().decode
+write_data = msgspec.json.Encoder().encode
+"""Writes JSON data that needs none of the checks of `encode`, such as data that has arrived."""
+
+
+def parse(text: bytes | bytearray) -> Any:
+    """Like `json.loads`."""
+    try:
+        return _parse(text)
+    except ValueError:  # A lone surrogate, for example, must not spoil a whole poll.
+        return json.loads(text)
+
+
+def stable_text(data: Any) -> bytes:
+    """Return JSON data in a notation that no release changes. That of `encode` can change."""
+    return _encode(data).encode()
+
+
+def _replacements(column: Column, depth: int) -> Column:
+    kind = type(column[0])
+    if kind is decimal.Decimal:
+        return list(map(str, column))
+    if kind is Written:
+        return [msgspec.Raw(part.text) for part in column]
+    if issubclass(kind, str | int):
+        return list(map(str.__str__ if issubclass(kind, str) else int.__int__, column))
+    if kind is tuple and depth < DEPTH_MAX:
+        return with_replacements(list(map(list, column)), _replacements, depth)
+    if issubclass(kind, _KNOWN_TO_JSON) or depth >= DEPTH_MAX:
+        return [msgspec.Raw(_encode(part).encode()) for part in column]
+
+    if names := _dataclass_members(kind):
+        members = (list(map(operator.attrgetter(name), column)) for name in names)
+        rows = zip(*[with_replacements(each, _replacements, depth + 1) for each in members],
+                   strict=True)
+        return list(map(dict, map(zip, itertools.repeat(names), rows, strict=False)))
+    return with_replacements([_replacement(part) for part in column], _replacements, depth + 1)
 
 
 def _text(value: Any) -> bytes:
@@ -98,15 +157,14 @@ def _text(value: Any) -> bytes:
             text: bytes = value.__pydantic_serializer__.to_json(value, by_alias=True,
                                                                 warnings="error")
             return text
-    return _encode(value).encode()
+    return write_data(with_replacements([value], _replacements)[0])
 
 
 def encode(value: Any) -> bytes:
     """Return `value` as JSON. Raises ValueError if pawl could not store it unchanged."""
     try:
         text = _text(value)
-        if _LONG_NUMBER in text.translate(_DIGITS_TO_ZEROS):
-            json.loads(text, parse_int=_check_integer)
+        _check_integers(text)
         return text
     except UnicodeEncodeError:
         raise CutText("cannot be serialised: a string contains a lone surrogate") from None
@@ -155,36 +213,32 @@ class NotPlain(Exception):
     """JSON could change or reject a part of a value."""
 
 
-def plain_copy(value: Any, depth: int = 0) -> Any:
-    """Copy JSON data, several times faster than through its text. Raises NotPlain."""
-    kind = type(value)
-    if kind is str:
-        if value.isascii() or not _SURROGATE.search(value):
-            return value
-    elif kind is int:
-        if _INTEGERS.start <= value < _INTEGERS.stop:
-            return value
-    elif kind is dict and depth < _PLAIN_DEPTH_MAX:
-        copy = value.copy()
-        for key, member in value.items():
-            if type(key) is not str or not key.isascii():
-                raise NotPlain
-            if type(member) is not str or not member.isascii():  # A call costs more than this test.
-                copy[key] = plain_copy(member, depth + 1)
-        return copy
-    elif kind is list and depth < _PLAIN_DEPTH_MAX:
-        return [plain_copy(item, depth + 1) for item in value]
-    elif value is None or kind is bool or (kind is float and math.isfinite(value)):
-        return value
+def _reject(_column: Column, _depth: int) -> Column:
     raise NotPlain
 
 
 def is_plain(value: Any) -> bool:
+    """Whether a value arrives as it is without a declared type, provided that `encode` takes it."""
     try:
-        plain_copy(value)
+        with_replacements([value], _reject)
     except NotPlain:
         return False
     return True
+
+
+def _plain_text(value: Any) -> bytes:
+    with_replacements([value], _reject)
+    try:
+        _check_integers(text := write_data(value))
+    except ValueError:
+        raise NotPlain from None
+    return text
+
+
+def plain_copy(value: Any) -> Any:
+    """Copy JSON data, and share only its strings. Raises NotPlain."""
+    _plain_text(value)
+    return msgspec.to_builtins(value)
 
 
 def to_text(value: Any, target: Any) -> bytes:
@@ -205,10 +259,19 @@ def to_text(value: Any, target: Any) -> bytes:
     return encode(flat)
 
 
+def written(value: Any, target: Any) -> Written:
+    """Raises ValueError as `to_text`."""
+    try:
+        return Written(_plain_text(value), is_plain=True)
+    except NotPlain:
+        pass
+    return Written(to_text(value, target), is_plain=False)
+
+
 def to_json(value: Any, target: Any = Any) -> Any:
     """Return a value as JSON data that shares nothing with it. Raises ValueError as `to_text`."""
     try:
         return plain_copy(value)
     except NotPlain:
         pass
-    return json.loads(to_text(value, target).decode())
+    return parse(to_text(value, target))

@@ -6,6 +6,7 @@ import types
 import typing
 from typing import Any
 
+from pawl._values.encoding import write_data
 from pawl._values.records import aliased, fields, hints, is_model, parts
 
 
@@ -55,15 +56,9 @@ def _renamed(value: Any, target: Any) -> Any:
     return value
 
 
-def _written(value: Any) -> bytes:
-    """JSON that has arrived needs none of the checks of `encode`, and Pydantic writes it faster."""
-    text: bytes = importlib.import_module("pydantic_core").to_json(value)
-    return text
-
-
 def to_model(value: Any, model: Any) -> Any:
     readable = _renamed(value, model) if _needs_renaming(model) else value
-    return model.model_validate_json(_written(readable))
+    return model.model_validate_json(write_data(readable))
 
 
 def is_pydantic_type(target: Any) -> bool:
@@ -80,4 +75,4 @@ def _adapter(target: Any) -> Any:
 
 
 def to_pydantic_type(value: Any, target: Any) -> Any:
-    return _adapter(target).validate_json(_written(_renamed(value, target)))
+    return _adapter(target).validate_json(write_data(_renamed(value, target)))

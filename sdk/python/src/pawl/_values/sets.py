@@ -7,7 +7,7 @@ from collections import abc
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from pawl._values.encoding import encode, to_json
+from pawl._values.encoding import stable_text, to_json
 from pawl._values.records import fields, is_named_tuple, is_record, parts
 
 _SET_TYPES = (set, frozenset, abc.Set, abc.MutableSet)
@@ -25,7 +25,7 @@ def _rank(item: Any) -> tuple[int, Any]:
         return 1, item
 
     try:
-        return 2, encode(to_json(item, object))
+        return 2, stable_text(to_json(item, object))
     except ValueError:  # The function has added this item itself.
         return 3, repr(item)
 
