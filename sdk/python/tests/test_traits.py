@@ -13,6 +13,7 @@ import pytest
 from pawl._declared import delivery
 from pawl._values import convert, to_json
 from pawl._values.differences import Origin
+from pawl._values.encoding import CutText
 from pawl._values.renames import renames
 from pawl._values.traits import is_closed, is_restored, writes_own_json
 
@@ -123,6 +124,31 @@ def test_a_model_that_writes_its_own_json_is_still_checked(value, problem):
     assert writes_own_json(type(value))
     with pytest.raises(ValueError, match=problem):
         to_json(value)
+
+
+class Basket(pydantic.BaseModel, frozen=True):
+    pairs: Any
+
+
+class Shelf(pydantic.BaseModel):
+    baskets: set[Basket] = set()
+    stock: Stock
+
+
+@pytest.mark.parametrize("target", [Any, object])
+@pytest.mark.parametrize("holding", [
+    lambda key: Stock(counts={key: 1}),
+    lambda key: [Parcel([Stock(counts={key: 1})])],
+    lambda key: order(extra={"a": [{key: 1}]}),
+    lambda key: Basket(pairs={(key, 1): 1}),
+    lambda key: Shelf(baskets={Basket(pairs=1)}, stock=Stock(counts={key: 1})),
+])
+def test_a_lone_surrogate_in_a_key_of_a_model_is_rejected(holding, target):
+    assert "a\ufffd" in repr(to_json(holding("a\ufffd"), target))
+    with pytest.raises(CutText, match="lone surrogate"):
+        to_json(holding("a\ud83d"), target)
+    with pytest.raises(CutText, match="lone surrogate"):
+        to_json([{1}, holding("a\ud83d")], object)
 
 
 def test_a_renamed_field_is_found_in_any_item():

@@ -34,6 +34,8 @@ _DIGITS_TO_ZEROS = bytes.maketrans(b"123456789", b"0" * 9)
 _LONG_NUMBER = b"0" * 19
 _NOT_FINITE = "JSON has no NaN or infinity"
 _KNOWN_TO_JSON = (float, list, tuple, dict, frozendict)  # also their subclasses
+_REPLACEMENT_CHARACTER = "\ufffd".encode()
+_CUT = "cannot be serialised: a string contains a lone surrogate"
 _SURROGATE = re.compile("[\ud800-\udfff]")
 
 
@@ -160,14 +162,39 @@ def _text(value: Any) -> bytes:
     return write_data(with_replacements([value], _replacements)[0])
 
 
+def _has_cut_key(value: Any, is_key: bool = False) -> bool:
+    if isinstance(value, str):
+        return is_key and bool(_SURROGATE.search(value))
+    if hasattr(value, "model_dump"):
+        try:
+            value = value.model_dump(warnings=False)
+        except TypeError:  # A set of models can be dumped only as JSON.
+            value = dict(value)
+    elif _dataclass_members(type(value)):
+        value = _replacement(value)
+
+    if isinstance(value, Mapping):
+        return any(_has_cut_key(key, True) or _has_cut_key(item) for key, item in value.items())
+    return isinstance(value, list | tuple | collections.deque | Set) and any(
+        _has_cut_key(item, is_key) for item in value)
+
+
+def _with_intact_keys(text: bytes, value: Any) -> bytes:
+    """Pydantic rejects a lone surrogate, except in a key, where it writes U+FFFD instead."""
+    # The search for one byte is many times faster, and fails in most texts.
+    if _REPLACEMENT_CHARACTER[0] in text and _REPLACEMENT_CHARACTER in text and _has_cut_key(value):
+        raise CutText(_CUT)
+    return text
+
+
 def encode(value: Any) -> bytes:
     """Return `value` as JSON. Raises ValueError if pawl could not store it unchanged."""
     try:
-        text = _text(value)
+        text = _with_intact_keys(_text(value), value)
         _check_integers(text)
         return text
-    except UnicodeEncodeError:
-        raise CutText("cannot be serialised: a string contains a lone surrogate") from None
+    except (UnicodeEncodeError, CutText):
+        raise CutText(_CUT) from None
     except (TypeError, ValueError, RecursionError) as error:
         reason = str(error)
         if reason.startswith("Out of range float"):
@@ -254,9 +281,11 @@ def to_text(value: Any, target: Any) -> bytes:
 
     try:
         flat = _flattened(value)
+    except UnicodeEncodeError:
+        raise CutText(_CUT) from None
     except (TypeError, ValueError, RecursionError) as error:
         raise ValueError(f"cannot be serialised: {error}") from None
-    return encode(flat)
+    return _with_intact_keys(encode(flat), value)
 
 
 def written(value: Any, target: Any) -> Written:
