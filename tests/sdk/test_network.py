@@ -203,9 +203,13 @@ def test_dead_connections_cost_one_timeout(test, sdk):
 @pytest.mark.shared
 def test_retry_after_headers_and_causes(test, sdk):
     earliest = {}  # by route, when the proxy allows the next request
+    polls = []
 
     def plan(request):
-        if request.route in earliest:
+        if request.route == 'poll':
+            polls.append(request)
+        # A runtime that is still starting can abandon its first poll before it reads the response.
+        if request.route in earliest or (request.route == 'poll' and len(polls) == 1):
             return 'pass'
         earliest[request.route] = request.time + 1
         date = email.utils.formatdate(time.time() + 2.01, usegmt=True)
@@ -219,9 +223,9 @@ def test_retry_after_headers_and_causes(test, sdk):
                    workflowId='any')
     for pending in [client.send(op, workflowId='missing') for op in ('why', 'history', 'cancel')]:
         assert pending.error().code == 'NOT_FOUND'
-    wait_until('a second poll', lambda: proxy.seen('poll')[1:])
+    wait_until('a third poll', lambda: polls[2:])
     for route in ('why', 'history', 'cancel', 'poll'):
-        again = proxy.seen(route)[1]
+        again = polls[2] if route == 'poll' else proxy.seen(route)[1]
         assert again.time >= earliest[route], route
         assert re.fullmatch(rf'pawl-{sdk.language}/\d+\.\d+\.\d+', again.headers['User-Agent'])
         assert again.headers['Accept-Encoding']
