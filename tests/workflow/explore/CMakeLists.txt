@@ -11,7 +11,7 @@ foreach(trace IN LISTS traces)
   add_test(NAME workflow_explore_trace_${name} COMMAND workflow_explore_test --replay ${trace})
 endforeach()
 
-# explore(NAME LABELS ARGUMENT...). README.md and the guarantees page state these bounds.
+# explore(NAME LABELS ARGUMENT...). README.md summarises these bounds.
 function(explore name labels)
   add_test(NAME workflow_explore_${name} COMMAND workflow_explore_test ${ARGN})
   set_tests_properties(workflow_explore_${name} PROPERTIES LABELS "${labels}" TIMEOUT 3600)
