@@ -65,6 +65,7 @@ enum frame_kind {
     FRAME_COLLECT,     /* goes into the array in item */
     FRAME_FOLD,        /* is an item to fold */
     FRAME_STORE,       /* is the new state of a fold */
+    FRAME_EXTRACT,     /* passes; is an output of a foreach that changes its state in place */
     FRAME_TRY,         /* passes; errors stop here */
     FRAME_LABEL,       /* passes; breaks stop here */
     FRAME_ALTERNATIVE, /* passes if true */
@@ -84,7 +85,7 @@ struct frame {
     uint32_t fork_count; /* when the frame was made */
     union {
         const struct operand *operands; /* OPERAND */
-        struct fold *fold;              /* FOLD, STORE */
+        struct fold *fold;              /* FOLD, STORE, EXTRACT */
         uint64_t left;                  /* LIMIT */
     };
 };

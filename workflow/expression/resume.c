@@ -72,7 +72,24 @@ static enum turn deliver_store(struct machine *machine, const struct frame *fram
     if (frame->node->count == 1)
         return TURN_DELIVER;
     machine->environment = frame->environment;
+    if (machine->item.value.is_accumulator) {
+        struct frame *extract = machine_push(machine, FRAME_EXTRACT, frame->node, machine->item);
+        if (extract == NULL)
+            return TURN_FAIL;
+        extract->fold = frame->fold;
+    }
     return go(machine, frame->node->child[1]);
+}
+
+/* The next iteration must change nothing that this output holds, not even a key of its path. */
+static enum turn deliver_extract(struct machine *machine, const struct frame *frame)
+{
+    struct datum *state = &frame->fold->state.value, *output = &machine->item.value;
+    if (!datum_detach(machine->work, output, *state))
+        return TURN_FAIL;
+
+    state->is_accumulator &= !output->has_owned && machine->item.path == NULL;
+    return TURN_DELIVER;
 }
 
 static enum turn deliver_collect(struct machine *machine, struct frame *frame)
@@ -175,6 +192,8 @@ enum turn machine_deliver(struct machine *machine)
         return deliver_fold(machine, frame);
     case FRAME_STORE:
         return deliver_store(machine, frame);
+    case FRAME_EXTRACT:
+        return deliver_extract(machine, frame);
     case FRAME_TRY:
         return deliver_try(machine, frame);
     case FRAME_LABEL:

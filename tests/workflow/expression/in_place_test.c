@@ -1,4 +1,4 @@
-/* A `reduce` changes its state in place, which saves work and changes no result. */
+/* A `reduce` or `foreach` changes its state in place, which saves work and changes no result. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -112,6 +112,77 @@ static void the_result_is_that_of_copying(void **)
     assert_true(failed_count < COUNT_OF(stages) * COUNT_OF(stages) / 10);
 }
 
+static void each_output_of_a_foreach_is_that_of_copying(void **)
+{
+    static const char *const extracts[] = {
+        ".",
+        ".n",
+        ".a",
+        ".l",
+        "{state: .}",
+        "[.a, .l, .copy]",
+        ".a.b, .n, .l[0:1]",
+        ".wide",
+        ".[]",
+        "to_entries",
+        "map_values(.)",
+        "[..]",
+        ". + {z: 1} | length",
+        ".a + {z: 1}",
+        ".a.n = 7 | .a",
+        "reduce $all[] as $y (.; .a.n += $y) | .a",
+        "foreach $all[] as $y (.; .a.n += $y; .a)",
+        "path(.l[.r])",
+        "try error(.a) catch .",
+        "select($x == 2)",
+        "if $x == 2 then error(.a) else .a end",
+    };
+    static const char program[] =
+        "{n: 0, a: {n: 0, b: {n: 0}}, l: [1, 2], r: {start: 0, end: 1}, wide: [range(40)]} as "
+        "$start | [1, 2, 3] as $all | [try foreach $all[] as $x ($start; .a.n += 1 | "
+        ".wide[0] += 1 | %s %s; %s) catch ., $start]";
+    struct arena arena = {};
+
+    for (size_t i = 0; i < COUNT_OF(stages); i++)
+        for (size_t k = 0; k < COUNT_OF(extracts); k++) {
+            const struct outcome copied =
+                evaluate(&arena, program, stages[i], "| (., empty)", extracts[k]);
+            const struct outcome edited = evaluate(&arena, program, stages[i], "", extracts[k]);
+            if (edited.error != PAWL_OK || !bytes_equal(edited.value, copied.value))
+                fail_msg("%s; %s", stages[i], extracts[k]);
+            arena_reset(&arena);
+        }
+    arena_done(&arena);
+}
+
+static void assert_linear(const char *kind, const char *fold)
+{
+    static const char program[] = "[range(%d) | . %% %d | {c: \"c\\(.)\", p: .} | .lines = [.]] | "
+                                  "[%s .[] as $x (%s)] | length";
+    struct arena arena = {};
+    const struct outcome few = evaluate(&arena, program, 1000, 100, kind, fold);
+    const struct outcome many = evaluate(&arena, program, 10000, 1000, kind, fold);
+    if (few.error != PAWL_OK || many.error != PAWL_OK || many.spent > 11 * few.spent)
+        fail_msg("%s: %llu units, and %llu for a tenth", fold, (unsigned long long)many.spent,
+                 (unsigned long long)few.spent);
+    arena_done(&arena);
+}
+
+static void a_foreach_with_small_outputs_is_linear(void **)
+{
+    static const char *const folds[] = {
+        "{}; .[$x.c] += $x.p; .[$x.c]",
+        "{}; .[$x.c] += $x.p; $x + {total: .[$x.c]}",
+        "{}; .[$x.c] += [$x.p]; .[$x.c]",
+        "{}; .[$x.c] += 1; select(.[$x.c] == 1) | $x",
+        "{}; .by[$x.c].n += 1 | .by[$x.c].sum += $x.p; .by[$x.c]",
+        "{}; . * {($x.c): {p: $x.p}}; {($x.c): .[$x.c]}",
+        "[]; .[$x.p] += 1; .[$x.p]",
+    };
+    for (size_t i = 0; i < COUNT_OF(folds); i++)
+        assert_linear("foreach", folds[i]);
+}
+
 static void the_work_grows_only_with_the_records(void **)
 {
     static const char *const folds[] = {
@@ -130,17 +201,8 @@ static void the_work_grows_only_with_the_records(void **)
         "[]; .[$x.p] += 1",
         "\"\"; . + $x.c + \",\"",
     };
-    static const char program[] = "[range(%d) | . %% %d | {c: \"c\\(.)\", p: .} | .lines = [.]] | "
-                                  "reduce .[] as $x (%s) | length";
-    for (size_t i = 0; i < COUNT_OF(folds); i++) {
-        struct arena arena = {};
-        const struct outcome few = evaluate(&arena, program, 1000, 100, folds[i]);
-        const struct outcome many = evaluate(&arena, program, 10000, 1000, folds[i]);
-        if (few.error != PAWL_OK || many.error != PAWL_OK || many.spent > 11 * few.spent)
-            fail_msg("%s: %llu units, and %llu for a tenth", folds[i],
-                     (unsigned long long)many.spent, (unsigned long long)few.spent);
-        arena_done(&arena);
-    }
+    for (size_t i = 0; i < COUNT_OF(folds); i++)
+        assert_linear("reduce", folds[i]);
 }
 
 static void add_does_not_copy_for_a_repeated_key(void **)
@@ -169,6 +231,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_result_is_that_of_copying),
+        cmocka_unit_test(each_output_of_a_foreach_is_that_of_copying),
+        cmocka_unit_test(a_foreach_with_small_outputs_is_linear),
         cmocka_unit_test(the_work_grows_only_with_the_records),
         cmocka_unit_test(add_does_not_copy_for_a_repeated_key),
         cmocka_unit_test(a_string_keeps_its_older_forms),

@@ -5,7 +5,7 @@
 #include "workflow/expression/data/opened_note.h"
 #include "workflow/expression/data/work.h"
 
-enum { INDEX_FROM = 16, CAPACITY_MIN = 4, VIEW_BYTES_SMALL = 512 };
+enum { INDEX_FROM = 16, CAPACITY_MIN = 4, VIEW_BYTES_SMALL = 512, DETACHED_MEMBERS_MAX = 32 };
 
 /* Marks the number of an edit that outlasts an iteration. Fuel ends long before edits reach it. */
 static constexpr uint32_t EDIT_OF_FOLD = UINT32_C(1) << 31;
@@ -440,6 +440,46 @@ static bool object_own(struct work *work, struct datum *object, uint32_t capacit
     own.has_owned = object->has_owned;
     *object = own;
     return capacity <= INDEX_FROM || index_build(work, own.entries);
+}
+
+static struct datum *member_at(struct datum opened, uint32_t place)
+{
+    return opened.kind == DATUM_ARRAY ? &opened.items->at[place] : &opened.entries->at[place].value;
+}
+
+/* Subtracts the members that a copy would take from `room`, which bounds the recursion. */
+static bool is_worth_detaching(struct datum datum, struct datum state, uint32_t *room)
+{
+    if (!datum.has_owned)
+        return true;
+    if (datum.size > *room || datum.items == state.items)
+        return false;
+
+    *room -= datum.size;
+    for (uint32_t i = 0; i < datum.size; i++)
+        if (!is_worth_detaching(*member_at(datum, i), state, room))
+            return false;
+    return true;
+}
+
+static bool detach(struct work *work, struct datum *datum)
+{
+    if (!datum->has_owned)
+        return true;
+    if (!(datum->kind == DATUM_ARRAY ? array_own : object_own)(work, datum, datum->size))
+        return false;
+
+    datum->has_owned = false;
+    for (uint32_t i = 0; i < datum->size; i++)
+        if (!detach(work, member_at(*datum, i)))
+            return false;
+    return true;
+}
+
+bool datum_detach(struct work *work, struct datum *output, struct datum state)
+{
+    uint32_t room = DETACHED_MEMBERS_MAX;
+    return !is_worth_detaching(*output, state, &room) || detach(work, output);
 }
 
 bool datum_array_push(struct work *work, struct datum *array, struct datum element)

@@ -158,6 +158,9 @@ bool datum_is_owned(struct datum datum, uint32_t edit);
 /* Returns the edit in which a `reduce` puts `value` into its state. That is the edit of the earlier
  * iterations, unless one of its stores could then be reached twice. */
 uint32_t datum_fold_edit(struct work *work, struct datum state, struct datum value);
+/* Replaces the owned stores in an output of a `foreach` with copies, and clears `has_owned`. Leaves
+ * an output as it is if that would copy the state itself, or many members. */
+bool datum_detach(struct work *work, struct datum *output, struct datum state);
 /* *object without the strings of an array; both are opened. */
 bool datum_object_remove(struct work *work, struct datum *object, struct datum keys);
 /* A new array of the elements begin ≤ i < end of an array. */

@@ -324,7 +324,7 @@ static struct function *internal_get(void *compiler, const char *name)
     return prelude_function(compiler, builtin_find_internal(bytes_string(name), 2));
 }
 
-static bool resolve_reduce(struct compiler *compiler, struct node *node, const struct scope *scope)
+static bool resolve_fold(struct compiler *compiler, struct node *node, const struct scope *scope)
 {
     return resolve_scoped(compiler, node, scope) && in_place_rewrite(node, internal_get, compiler);
 }
@@ -362,8 +362,8 @@ static bool resolve_kind(struct compiler *compiler, struct node *node, const str
     static bool (*const resolvers[NODE_KINDS])(struct compiler *, struct node *,
                                                const struct scope *) = {
         [NODE_DOLLAR] = resolve_variable,   [NODE_NAME] = resolve_call,
-        [NODE_BIND] = resolve_scoped,       [NODE_REDUCE] = resolve_reduce,
-        [NODE_FOREACH] = resolve_scoped,    [NODE_STEP] = resolve_step,
+        [NODE_BIND] = resolve_scoped,       [NODE_REDUCE] = resolve_fold,
+        [NODE_FOREACH] = resolve_fold,      [NODE_STEP] = resolve_step,
         [NODE_LABEL] = resolve_label,       [NODE_BREAK] = resolve_break,
         [NODE_DEFINE] = resolve_definition, [NODE_IF] = resolve_if,
     };

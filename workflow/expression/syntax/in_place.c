@@ -15,13 +15,15 @@ static bool is_of_variable(const struct node *node)
 }
 
 /* Looks behind the bindings of a pattern. Returns NULL unless they are simple. */
-static struct node *update_of(const struct node *reduce)
+static struct node *update_of(const struct node *fold)
 {
-    const struct node *body = reduce->child[2];
+    const struct node *body = fold->child[2];
     while (body->kind == NODE_BIND && is_of_variable(body->child[0]))
         body = body->child[1];
 
-    return body->kind == NODE_STEP ? body->child[0] : nullptr;
+    /* A `foreach` without an extract gives every state away, so each needs a copy anyway. */
+    const bool keeps_state = fold->kind == NODE_REDUCE || body->count > 1;
+    return body->kind == NODE_STEP && keeps_state ? body->child[0] : nullptr;
 }
 
 /* Returns the function that replaces that of an assignment, or NULL for any other node. */
@@ -92,10 +94,10 @@ static bool stages_rewrite(struct node *node, internal_getter get, void *compile
     return true;
 }
 
-bool in_place_rewrite(struct node *reduce, internal_getter get, void *compiler)
+bool in_place_rewrite(struct node *fold, internal_getter get, void *compiler)
 {
-    assert(reduce->kind == NODE_REDUCE);
-    struct node *update = update_of(reduce);
+    assert(fold->kind == NODE_REDUCE || fold->kind == NODE_FOREACH);
+    struct node *update = update_of(fold);
 
     return update == nullptr || !is_linear(update) || stages_rewrite(update, get, compiler);
 }

@@ -11,7 +11,10 @@
  *    it starts.
  * 2. The expressions inside those stages can read the state. The edit ends, which costs one copy,
  *    if one of them keeps an owned store in a variable or in the assigned value (`has_owned`), or
- *    has a further output, for which the old state is needed again. */
+ *    has a further output, for which the old state is needed again.
+ *
+ * A `foreach` does the same, but the outputs of its extract outlive the iteration. A small output
+ * gets copies of its owned stores, and any other output that has such a store ends the edit. */
 #ifndef PAWL_WORKFLOW_EXPRESSION_SYNTAX_IN_PLACE_H
 #define PAWL_WORKFLOW_EXPRESSION_SYNTAX_IN_PLACE_H
 
@@ -20,8 +23,8 @@
 /* Returns the compiled function of internals.def with this name and two parameters, or NULL. */
 typedef struct function *(*internal_getter)(void *compiler, const char *name);
 
-/* Rewrites the update of a resolved `reduce`, if that is linear. The nodes keep their kinds and
- * names, so no analysis sees a difference. Returns false if `get` fails. */
-bool in_place_rewrite(struct node *reduce, internal_getter get, void *compiler);
+/* Rewrites the update of a resolved `reduce` or `foreach`, if that is linear. The nodes keep their
+ * kinds and names, so no analysis sees a difference. Returns false if `get` fails. */
+bool in_place_rewrite(struct node *fold, internal_getter get, void *compiler);
 
 #endif
