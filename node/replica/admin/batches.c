@@ -51,11 +51,12 @@ static bool is_held_back(const struct partition *partition)
            window_unflushed_bytes(partition) > partition->replica->options.window_bytes_busy;
 }
 
-/* All are decided: the reader goes on behind them, once the store shows it. */
-static void end_found(struct partition *partition)
+/* The reader goes on behind everything that is decided, once the store shows it. */
+static void look_soon(struct partition *partition)
 {
     struct batches *batches = &partition->batches;
     forget_found(batches);
+    partition->commands.has_batch_request = false;
     batches->wanted_index = raft_last_index(partition->raft) + partition->commands.batch_count;
     batches->due_us = partition->replica->now_us;
     flush_want(partition, batches->wanted_index);
@@ -83,6 +84,14 @@ static bool are_all_taken(const struct partition *partition)
     return batches->found != NULL && batches->taken_count == batches->found->batches.steps.count;
 }
 
+/* A batch that has just started or resumed must not wait for the end of the reader's rest. */
+static bool is_request_unseen(const struct partition *partition)
+{
+    const struct batches *batches = &partition->batches;
+    return partition->commands.has_batch_request && batches->found == NULL &&
+           !batches->is_under_way;
+}
+
 static void look(struct partition *partition)
 {
     struct batches *batches = &partition->batches;
@@ -102,12 +111,14 @@ void batches_due(struct partition *partition)
     if (!role_decides(partition)) {
         forget_found(batches);
         batches->wanted_index = 0;
+        partition->commands.has_batch_request = false;
         return;
     }
     if (batches->found != NULL && !are_all_taken(partition))
         decide(partition);
-    if (are_all_taken(partition) && partition->commands.waiting.batch_count == 0)
-        end_found(partition);
+    if ((are_all_taken(partition) && partition->commands.waiting.batch_count == 0) ||
+        is_request_unseen(partition))
+        look_soon(partition);
     if (batches_deadline_us(partition) <= partition->replica->now_us && batches->found == NULL)
         look(partition);
 }

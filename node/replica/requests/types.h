@@ -88,6 +88,7 @@ struct commands {
     uint64_t decision_count, rejection_count;
     uint32_t level;          /* the cluster version of the last decision */
     uint64_t level_since_us; /* the time of this node's first decision at that version */
+    bool has_batch_request;  /* a CMD_BATCH is decided, and batches_due has yet to react */
 };
 
 struct computing {

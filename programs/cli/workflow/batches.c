@@ -255,7 +255,8 @@ static bool is_deletion(const struct arguments *arguments)
 /* Waits for the batch of the session's answer, and prints it as `batch show` does. */
 static enum exit_code end_await(struct session *session)
 {
-    enum { POLL_MS = 200 };
+    enum { POLL_MS_MIN = 10, POLL_MS_MAX = 200 };
+    uint32_t poll_ms = POLL_MS_MIN;
     const uint64_t end_ms = ending_now_ms() + session->timeout_ms;
     char id[37], hint[96];
     struct bytes batch = value_null;
@@ -268,7 +269,8 @@ static enum exit_code end_await(struct session *session)
         if (session->timeout_ms != 0 && ending_now_ms() >= end_ms)
             return error_print_outcome(session->arguments, PAWL_E_TIMEOUT, NO_REASON,
                                        "timed out while waiting for the batch", hint, "accepted");
-        pause_ms(POLL_MS);
+        pause_ms(poll_ms);
+        poll_ms += poll_ms < POLL_MS_MAX ? POLL_MS_MIN : 0; /* a small batch ends soon */
         pawl_answer_free(session->answer);
         batch = value_null;
         const enum pawl_error error =

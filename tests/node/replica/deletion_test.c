@@ -331,6 +331,24 @@ static void test_suspended_retention_deletes_nothing_until_it_resumes(void **sta
     assert_true(has_count(fixture, "status = completed", "0"));
 }
 
+/* The command line waits for a deletion, and the leader's own search for batches rests a second. */
+static void test_new_batch_starts_without_a_rest(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct msg_batch batch = {.act = BATCH_BEGIN,
+                                    .query = BYTES_LITERAL("status = completed"),
+                                    .control.act = CONTROL_DELETE};
+    assert_int_equal(deploy(fixture, "done", "1.0.0", DONE), PAWL_OK);
+    assert_int_equal(start(fixture, "done", "", "one"), PAWL_OK);
+    assert_true(has_count(fixture, "status = completed", "1"));
+
+    assert_int_equal(ask(fixture, CLIENT, REQUEST_BATCH, &batch), PAWL_OK);
+    for (int i = 0; i < 5; i++)
+        single_sleep(&fixture->single, 20 * 1000);
+    const struct msg_list count = {.query = batch.query, .is_count = true};
+    assert_true(stored_answer_has(fixture, REQUEST_FIND, &count, "\"count\":0,"));
+}
+
 #define TEST(test) cmocka_unit_test_setup_teardown(test, setup_assertion, teardown)
 
 int main(void)
@@ -346,6 +364,7 @@ int main(void)
         TEST(test_all_generations_are_deleted),
         TEST(test_run_that_finishes_after_the_scan_is_scanned_again),
         TEST(test_each_run_that_expires_with_work_is_counted_once),
+        TEST(test_new_batch_starts_without_a_rest),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
