@@ -92,7 +92,7 @@ COMMANDS = {
     **dict.fromkeys((
         'dev', 'version', 'auth token', 'context add', 'context use', 'context ls', 'context show',
         'context rm', 'backup inspect', 'backup verify', 'backup restore', 'offline check',
-        'chaos wait',
+        'backup ls', 'chaos wait',
         'offline recover', 'offline import', 'cluster prepare', 'init', 'serve', 'secret create',
         'secret rotate'), LOCAL),
 }

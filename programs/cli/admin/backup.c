@@ -416,6 +416,11 @@ static enum exit_code local_inspect(const struct arguments *arguments, void *)
                             : error_print(arguments, error, diag.text, NULL);
 }
 
+enum exit_code backup_list(const struct arguments *arguments)
+{
+    return source_list(arguments);
+}
+
 enum exit_code backup_inspect(const struct arguments *arguments)
 {
     return source_use(arguments, local_inspect, NULL);

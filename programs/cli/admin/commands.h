@@ -20,6 +20,7 @@ enum exit_code auth_can_i(const struct arguments *arguments);
 enum exit_code audit_ls(const struct arguments *arguments);
 enum exit_code cluster_token(const struct arguments *arguments);
 enum exit_code backup_create(const struct arguments *arguments);
+enum exit_code backup_list(const struct arguments *arguments);
 enum exit_code backup_inspect(const struct arguments *arguments);
 enum exit_code backup_verify(const struct arguments *arguments);
 /* The node can be restored although the command fails, because its files come afterwards. */

@@ -17,6 +17,7 @@
 #define LETTERS_AND_DIGITS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 
 enum { LISTING_BYTES_MAX = 16 << 20, SCHEME_BYTES = sizeof "s3://" - 1 };
+enum { RCLONE_DIRECTORY_NOT_FOUND = 3 }; /* an exit code */
 
 /* ---- addresses ---- */
 
@@ -145,10 +146,18 @@ enum pawl_error bucket_list(struct arena *arena, const char *url, struct listing
                             struct pawl_diag *diag)
 {
     struct buffer lines = {.limit = LISTING_BYTES_MAX};
-    const enum pawl_error error =
+    int exit_code = 0;
+    enum pawl_error error =
         tool_read(NAMES("rclone", "lsf", "--files-only", "--format=sp",
                         "--separator= ", remote_of(arena, url)),
-                  -1, &lines, texts_format(arena, "cannot list %s", url), diag);
+                  -1, &lines, &exit_code, texts_format(arena, "cannot list %s", url), diag);
+
+    /* A prefix without objects is an empty directory, so only a bucket can be missing. */
+    if (exit_code == RCLONE_DIRECTORY_NOT_FOUND)
+        error = diag_fail(diag, PAWL_E_NOT_FOUND,
+                          "cannot list %s: the bucket %.*s does not exist; check its name, the "
+                          "account and the endpoint, or create it with your provider's tools",
+                          url, (int)strcspn(url + SCHEME_BYTES, "/"), url + SCHEME_BYTES);
 
     *out = (struct listing){0};
     if (error == PAWL_OK && lines.size > 0)
@@ -194,7 +203,7 @@ enum pawl_error bucket_delete(struct arena *arena, const char *url, const struct
     const enum pawl_error error =
         is_written ? tool_read(NAMES("rclone", "delete", "--files-from-raw=-", "--max-depth=1",
                                      "--retries=1", "--log-level=CRITICAL", remote_of(arena, url)),
-                               names, &ignored, failure, diag)
+                               names, &ignored, NULL, failure, diag)
                    : diag_fail(diag, PAWL_E_IO, "%s: %s", failure, strerror(errno));
     buffer_done(&ignored);
     scratch_close(&names);

@@ -15,6 +15,7 @@
 #include "programs/common/resources/document.h"
 #include "programs/common/shell/print.h"
 #include "proto/base/limits.h"
+#include "proto/value/value.h"
 #include "runtime/file.h"
 
 enum { TAR_MAGIC_OFFSET = 257, OPEN_DIRECTORIES_MAX = 16 };
@@ -42,52 +43,92 @@ static bool is_candidate(const char *name)
     return false;
 }
 
-/* The order of the names is by cluster, and then by time. */
-static enum pawl_error candidates_print(struct source *source, const struct listing *listing)
+static const char *location_of(struct source *source, const struct object *object)
 {
     const char *word = source->word, *slash = word[strlen(word) - 1] == '/' ? "" : "/";
+    return texts_format(&source->arena, "%s%s%s", word, slash, object->name);
+}
+
+/* Removes all other objects from the listing. Fails if no backup is left. */
+static enum pawl_error candidates_keep(struct source *source, struct listing *listing)
+{
     size_t count = 0;
+    for (size_t i = 0; i < listing->count; i++)
+        if (is_candidate(listing->at[i].name))
+            listing->at[count++] = listing->at[i];
+
+    listing->count = count;
+    if (count == 0)
+        return diag_fail(&source->diag, PAWL_E_NOT_FOUND, "there is no backup at %s", source->word);
+    return PAWL_OK;
+}
+
+/* The order of the names is by cluster, and then by time. */
+static void candidates_print(struct source *source, const struct listing *listing)
+{
     for (size_t i = 0; i < listing->count; i++) {
         char size[SIZE_TEXT_BYTES];
-        if (!is_candidate(listing->at[i].name))
-            continue;
-
         size_write(listing->at[i].bytes, size);
-        printf("%10s  %s%s", size, word, slash);
-        text_print(stdout, bytes_string(listing->at[i].name));
+        printf("%10s  ", size);
+        text_print(stdout, bytes_string(location_of(source, &listing->at[i])));
         putchar('\n');
-        count++;
+    }
+    (void)fflush(stdout);
+}
+
+static void candidates_print_json(struct source *source, const struct listing *listing)
+{
+    struct buffer packed = {0};
+    pack_map(&packed, 1);
+    pack_text(&packed, "backups");
+    pack_array(&packed, (uint32_t)listing->count);
+    for (size_t i = 0; i < listing->count; i++) {
+        pack_map(&packed, 2);
+        pack_pair_string(&packed, "location", bytes_string(location_of(source, &listing->at[i])));
+        pack_pair_unsigned(&packed, "bytes", listing->at[i].bytes);
     }
 
-    (void)fflush(stdout);
-    if (count == 0)
-        return diag_fail(&source->diag, PAWL_E_NOT_FOUND, "there is no backup at %s", word);
+    memory_require(!packed.is_failed);
+    json_print(buffer_bytes(&packed));
+    buffer_done(&packed);
+}
+
+static enum pawl_error candidates_offer(struct source *source, struct listing *listing)
+{
+    TRY(candidates_keep(source, listing));
+    candidates_print(source, listing);
     return diag_fail(&source->diag, PAWL_E_INVALID,
                      "%s has the %zu backup%s above; name one, and mind that the newest may belong "
                      "to an empty cluster that formed after a loss",
-                     word, count, count > 1 ? "s" : "");
+                     source->word, listing->count, listing->count > 1 ? "s" : "");
 }
 
-static enum pawl_error directory_offer(struct source *source)
+static enum pawl_error directory_list(struct source *source, struct listing *out)
 {
     struct dirent **entries = NULL;
-    struct listing listing = {0};
     const int count = scandir(source->word, &entries, NULL, alphasort);
     if (count < 0)
         return diag_fail(&source->diag, PAWL_E_IO, "cannot list %s: %s", source->word,
                          strerror(errno));
 
-    listing.at = arena_array(&source->arena, (size_t)count + 1, sizeof *listing.at);
-    memory_require(listing.at != NULL);
+    *out = (struct listing){.at = arena_array(&source->arena, (size_t)count + 1, sizeof *out->at)};
+    memory_require(out->at != NULL);
     for (int i = 0; i < count; free(entries[i++])) {
         const char *name = texts_format(&source->arena, "%s", entries[i]->d_name);
         struct stat file;
         if (stat(texts_format(&source->arena, "%s/%s", source->word, name), &file) == 0 &&
             S_ISREG(file.st_mode))
-            listing.at[listing.count++] = (struct object){name, (uint64_t)file.st_size};
+            out->at[out->count++] = (struct object){name, (uint64_t)file.st_size};
     }
     free((void *)entries);
-    return candidates_print(source, &listing);
+    return PAWL_OK;
+}
+
+static enum pawl_error objects_list(struct source *source, struct listing *out)
+{
+    TRY(bucket_url_check(source->word, &source->diag));
+    bucket_environment_set();
+    return bucket_list(&source->arena, source->word, out, &source->diag);
 }
 
 static enum pawl_error identity_require(struct source *source)
@@ -103,12 +144,9 @@ static enum pawl_error object_fetch(struct source *source)
 {
     const char *url = source->word, *name = strrchr(url, '/') + 1, *suffix = strrchr(name, '.');
     struct listing listing;
-    TRY(bucket_url_check(url, &source->diag));
-    bucket_environment_set();
-
-    TRY(bucket_list(&source->arena, url, &listing, &source->diag));
+    TRY(objects_list(source, &listing));
     if (listing.count != 1 || strcmp(listing.at[0].name, name) != 0)
-        return candidates_print(source, &listing);
+        return candidates_offer(source, &listing);
     if (suffix != NULL && strcmp(suffix, ENCRYPTED_SUFFIX) == 0)
         TRY(identity_require(source));
 
@@ -123,8 +161,11 @@ static enum pawl_error file_open(struct source *source)
     struct stat file;
     if (strcmp(source->word, "-") == 0 || stat(source->word, &file) != 0)
         return PAWL_OK;
-    if (S_ISDIR(file.st_mode))
-        return directory_offer(source);
+    if (S_ISDIR(file.st_mode)) {
+        struct listing listing = {0};
+        TRY(directory_list(source, &listing));
+        return candidates_offer(source, &listing);
+    }
 
     if (S_ISREG(file.st_mode))
         source->fd = file_open_regular(source->word, &(uint64_t){0}, NULL);
@@ -229,4 +270,32 @@ enum exit_code source_use(const struct arguments *arguments,
     scratch_close(&source.fd);
     arena_done(&source.arena);
     return code;
+}
+
+/* ---- pawl backup ls ---- */
+
+static enum pawl_error candidates_find(struct source *source, struct listing *out)
+{
+    const char *word = source->word;
+    TRY(bucket_is_url(word) ? objects_list(source, out) : directory_list(source, out));
+
+    /* The URL of an object lists that object. */
+    const char *slash = strrchr(word, '/');
+    if (bucket_is_url(word) && out->count == 1 && strcmp(out->at[0].name, slash + 1) == 0)
+        source->word = texts_format(&source->arena, "%.*s", (int)(slash - word), word);
+    return candidates_keep(source, out);
+}
+
+enum exit_code source_list(const struct arguments *arguments)
+{
+    struct source source = {.arena.limit = HEAVY_ARENA_MAX, .word = arguments->words[0], .fd = -1};
+    struct listing listing = {0};
+    const enum pawl_error error = candidates_find(&source, &listing);
+    if (error == PAWL_OK && wants_json(arguments))
+        candidates_print_json(&source, &listing);
+    else if (error == PAWL_OK)
+        candidates_print(&source, &listing);
+
+    arena_done(&source.arena);
+    return error == PAWL_OK ? EXIT_OK : error_print(arguments, error, source.diag.text, NULL);
 }

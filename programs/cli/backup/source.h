@@ -11,5 +11,7 @@
 enum exit_code source_use(const struct arguments *arguments,
                           enum exit_code (*run)(const struct arguments *arguments, void *self),
                           void *self);
+/* Prints the backups in the directory or below the prefix that the first word names. */
+enum exit_code source_list(const struct arguments *arguments);
 
 #endif

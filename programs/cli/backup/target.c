@@ -19,6 +19,41 @@
 
 /* ---- the command line ---- */
 
+/* age's own keys are Bech32 strings (BIP 173): a prefix, the digit 1, and groups of five bits. */
+static uint32_t checksum_add(uint32_t sum, uint32_t group)
+{
+    static const uint32_t generator[] = {0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd,
+                                         0x2a1462b3};
+    uint32_t next = (sum & 0x1ffffff) << 5 ^ group;
+    for (unsigned bit = 0; bit < 5; bit++)
+        if ((sum >> (25 + bit) & 1) != 0)
+            next ^= generator[bit];
+    return next;
+}
+
+bool target_key_is_mistyped(const char *key)
+{
+    static const char alphabet[] = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
+    if (strncmp(key, "age1", 4) != 0)
+        return false;
+
+    const char *separator = strrchr(key, '1');
+    uint32_t sum = 1;
+    for (const char *at = key; at < separator; at++)
+        sum = checksum_add(sum, (uint8_t)*at >> 5);
+    sum = checksum_add(sum, 0);
+    for (const char *at = key; at < separator; at++)
+        sum = checksum_add(sum, (uint8_t)*at & 31u);
+
+    for (const char *at = separator + 1; *at != '\0'; at++) {
+        const char *digit = strchr(alphabet, *at);
+        if (digit == NULL)
+            return true;
+        sum = checksum_add(sum, (uint32_t)(digit - alphabet));
+    }
+    return sum != 1;
+}
+
 static enum pawl_error recipients_parse(struct target *target, const char *given,
                                         struct pawl_diag *diag)
 {
@@ -224,7 +259,7 @@ enum pawl_error target_verify(int fd, bool has_files, struct pawl_diag *diag)
     struct buffer report = {0};
     const enum pawl_error error =
         tool_read(NAMES("pawl", "backup", "verify", "-", has_files ? NULL : "--without-files"), fd,
-                  &report, "the new backup could not be verified, and was not stored", diag);
+                  &report, NULL, "the new backup could not be verified, and was not stored", diag);
     if (error != PAWL_OK && report.size > 0)
         (void)fwrite(report.data, 1, report.size, stderr);
     buffer_done(&report);

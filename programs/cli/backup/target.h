@@ -21,6 +21,10 @@ struct target {
     bool is_covered; /* --every was given, and the current interval has a backup */
 };
 
+/* Returns whether a public key of age has a wrong checksum. This needs no age, which the machine
+ * that checks a pawl.yaml may not have. A key of SSH has no checksum. */
+bool target_key_is_mistyped(const char *key);
+
 /* Checks the command line. Call target_close whatever the result. */
 MUST_USE enum pawl_error target_parse(struct target *target, const struct arguments *arguments,
                                       struct pawl_diag *diag);

@@ -59,8 +59,8 @@ static _Noreturn void tool_become(const char *path, const char *const *words, in
     _exit(CANNOT_EXECUTE);
 }
 
-enum pawl_error tool_run(const char *const *words, int input_fd, int output_fd, const char *failure,
-                         struct pawl_diag *diag)
+static enum pawl_error tool_await(const char *const *words, int input_fd, int output_fd,
+                                  int *exit_code_out, const char *failure, struct pawl_diag *diag)
 {
     char path[SIBLING_PATH_BYTES];
     int status;
@@ -79,19 +79,27 @@ enum pawl_error tool_run(const char *const *words, int input_fd, int output_fd, 
     if (WIFSIGNALED(status))
         return diag_fail(diag, PAWL_E_IO, "%s: %s was killed by signal %d", failure, words[0],
                          WTERMSIG(status));
+    if (exit_code_out != NULL)
+        *exit_code_out = WEXITSTATUS(status);
     return WEXITSTATUS(status) == 0
                ? PAWL_OK
                : diag_fail(diag, PAWL_E_IO, "%s: %s has printed the cause", failure, words[0]);
 }
 
+enum pawl_error tool_run(const char *const *words, int input_fd, int output_fd, const char *failure,
+                         struct pawl_diag *diag)
+{
+    return tool_await(words, input_fd, output_fd, NULL, failure, diag);
+}
+
 enum pawl_error tool_read(const char *const *words, int input_fd, struct buffer *out,
-                          const char *failure, struct pawl_diag *diag)
+                          int *exit_code_out, const char *failure, struct pawl_diag *diag)
 {
     const int fd = memfd_create("output", MFD_CLOEXEC);
     if (fd < 0)
         return diag_fail(diag, PAWL_E_IO, "%s: %s", failure, strerror(errno));
 
-    const enum pawl_error error = tool_run(words, input_fd, fd, failure, diag);
+    const enum pawl_error error = tool_await(words, input_fd, fd, exit_code_out, failure, diag);
     char chunk[4096];
     ssize_t count;
     for (off_t at = 0; (count = pread(fd, chunk, sizeof chunk, at)) > 0; at += count)

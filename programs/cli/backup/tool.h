@@ -17,8 +17,9 @@ void scratch_close(int *fd);
  * -1, and prints its errors itself. Returns PAWL_E_IO with `failure` as the message. */
 MUST_USE enum pawl_error tool_run(const char *const *words, int input_fd, int output_fd,
                                   const char *failure, struct pawl_diag *diag);
-/* The same, but appends the output to a buffer, also after a failure. */
+/* The same, but appends the output to a buffer, also after a failure. *exit_code_out is set if
+ * the program has exited; it may be NULL. */
 MUST_USE enum pawl_error tool_read(const char *const *words, int input_fd, struct buffer *out,
-                                   const char *failure, struct pawl_diag *diag);
+                                   int *exit_code_out, const char *failure, struct pawl_diag *diag);
 
 #endif

@@ -515,6 +515,13 @@ static void backup_add(struct plan *plan)
     if (is_encrypted && node_elements_of(recipients).left == 0)
         REJECT(&plan->config, recipients, "'recipients' has no key; add one, or write 'none'");
 
+    struct bytes key;
+    EACH_ELEMENT (key, recipients)
+        if (target_key_is_mistyped(TEXT(key)))
+            REJECT(&plan->config, key,
+                   "this public key has a wrong checksum, so no backup could be encrypted; copy "
+                   "the output of age-keygen -y");
+
     /* Nothing reaches `to` before it is encrypted. */
     if (plan->backup.is_bucket || is_encrypted) {
         ADD(words, "--recipients=%s", TEXT(recipients));

@@ -88,8 +88,16 @@ def test_each_role_stores_prunes_and_reads_a_backup(test: Any, role: str) -> Non
         assert storage.denied == [], 'the role needs only to list, put and delete'
         storage.allowed = {'list', 'get'}
 
-    listed = test.pawl('backup', 'verify', url)
-    assert listed.code != 0 and f'{url}/{name}\n' in listed.out and 'readme' not in listed.out
+    listed = test.pawl_ok('backup', 'ls', url)
+    assert f'{url}/{name}\n' in listed.out and 'readme' not in listed.out
+    offered = test.pawl('backup', 'verify', url)
+    assert offered.code != 0 and offered.out == listed.out
+    assert test.pawl_ok('backup', 'ls', f'{url}/{name}').out.endswith(f' {url}/{name}\n')
+
+    misspelt = url.replace(BUCKET, 'acne')
+    for failed in (test.pawl('backup', 'ls', misspelt),
+                   shop.pawl('backup', 'create', misspelt, '--recipients=none')):
+        assert failed.code == 3 and 'the bucket acne does not exist' in failed.err, failed
     verified = test.pawl_ok('backup', 'verify', f'{url}/{name}', '--identity', test.path('key'))
     assert 'runs: 1' in verified.out and verified.out.endswith('no damage was found\n')
     assert 'there is no backup' in test.pawl('backup', 'verify', f'{url}/typo.age').err

@@ -81,7 +81,7 @@ ASKING = {
     'node defragment': ('n1', 'admin'),
     'run': ('--type payment.charge -- cat', 'serve'), 'connect': ('http', 'serve')}
 # These ask no cluster, or a node that has none; and what a status shows says each node for itself.
-OTHERS = {'cluster prepare', 'sql serve', 'sql schema',
+OTHERS = {'cluster prepare', 'sql serve', 'sql schema', 'backup ls',
           'cluster init', 'cluster join', 'cluster status', 'backup inspect', 'backup verify',
           'backup restore', 'offline check', 'offline recover', 'def lint', 'def test', 'def graph',
           'def diff', 'def schema', 'context add', 'context use', 'context ls', 'context show',

@@ -36,6 +36,10 @@ def test_a_directory_gets_only_encrypted_backups_with_their_files(test: Any) -> 
         failed = test.pawl('backup', 'restore', *words, '--data', test.path('new'))
         assert failed.code != 0 and cause in failed.err and not os.path.exists(test.path('new'))
     assert str(backup) in failed.out
+    assert test.pawl_ok('backup', 'ls', shop.backups).out == failed.out
+    assert test.pawl_ok('backup', 'ls', shop.backups, '-o', 'json').json == {
+        'backups': [{'location': str(backup), 'bytes': backup.stat().st_size}]}
+    assert test.pawl('backup', 'ls', shop.store).code == 3
     assert 'no damage' in test.pawl_ok('backup', 'verify', backup, '--identity',
                                        test.path('first')).out
 
@@ -113,12 +117,15 @@ def test_a_backup_leaves_the_node_its_reserve_of_disk(test: Any) -> None:
 def test_mistakes_are_rejected_before_anything_is_written(test: Any) -> None:
     recipient = age_key(test)
     private = Path(test.path('key')).read_text().split()[-1]
+    mistyped = recipient[:20] + ('p' if recipient[20] == 'q' else 'q') + recipient[21:]
     for to, recipients, cause in (
             ('s3://acme/pawl', None, "'recipients: none'"),
             ('s3://acme/pawl', [], 'has no key'),
             ('s3://acme/pawl', recipient, 'a list of public keys'),
             ('s3://acme/pawl', [private], 'a public key of age'),
             ('backups', [recipient[:-1]], 'a public key of age'),
+            ('backups', [recipient, mistyped], 'wrong checksum'),
+            ('backups', [recipient[:-1] + 'b'], 'wrong checksum'),
             ('gcs://acme/pawl', 'none', 's3://, gs:// or az://'),
             ('https://acme.example/pawl', 'none', 's3://, gs:// or az://'),
             ('s3://id:hunter2@acme/pawl', 'none', 'come from the environment'),

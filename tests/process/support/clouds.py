@@ -210,7 +210,7 @@ class S3:
             connection.close()
 
     def _answer(self, request: Request) -> Answer:
-        if request.path.strip('/') == BUCKET:
+        if '/' not in request.path.strip('/'):
             action = 'list' if request.method == 'GET' else 'administer'
         elif 'uploads' in request.query or 'uploadId' in request.query:
             action = 'put'
@@ -274,6 +274,8 @@ class Google(Imitation):
         name = request.path.partition(f'/b/{BUCKET}/o')[2].removeprefix('/')
         if not self._is_admitted(request):
             return 401, {}, ''
+        if f'/b/{BUCKET}/' not in request.path:
+            return 404, {}, json.dumps({'error': {'code': 404, 'message': 'No such bucket'}})
         if request.method == 'POST':
             head = f'Content-Type: {request.headers["Content-Type"]}\r\n\r\n'.encode()
             boundary = str(email.message_from_bytes(head).get_boundary()).encode()
@@ -315,6 +317,8 @@ class Azure(Imitation):
         name = request.path.removeprefix(f'/account/{BUCKET}').removeprefix('/')
         if not self._is_admitted(request):
             return 403, {}, ''
+        if not request.path.startswith(f'/account/{BUCKET}'):
+            return 404, {'x-ms-error-code': 'ContainerNotFound'}, ''
         if not name:
             prefix = request.query.get('prefix', '')
             blobs = ''.join(self._describe(prefix + each) for each in self.names(prefix))

@@ -14,6 +14,7 @@ from cluster import DEADLINE_S, Failed, free_ports, wait_until
 from mail_server import make_certificate
 
 PORTS = ('client', 'peer', 'monitor', 'http', 'webhooks')
+AGE_RECIPIENT = 'age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p'
 
 
 def webhook(path: str, definition: str, secret: dict[str, str]) -> dict[str, Any]:
@@ -35,6 +36,8 @@ def check_manual_examples(test: Any, tree: Path, upgrade: Callable[[str], str] =
             is_url = name.endswith('_URL')
             test.environment[name] = f'postgresql://{address}/shop' if is_url else 'abcd' * 8
         local = re.sub(r'localhost:\d+|collector:\d+|\w+\.example\.com(:\d+|(?=/))', address, text)
+        # The manual's key is invalid on purpose, because no reader has its private key.
+        local = re.sub(r'\bage1\w{58}', AGE_RECIPIENT, local)
         test.pawl_ok('serve', test.write('pawl.yaml', upgrade(local)), '--check')
 
 

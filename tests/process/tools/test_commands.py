@@ -344,6 +344,8 @@ def _backups_and_what_is_left(story, test, cluster):
     backup, restored = test.path('backup'), test.path('restored')
     story(f'backup create {backup}')
     story(f'backup inspect {backup}')
+    test.write('monday.pawl', '')
+    story(f'backup ls {test.directory}', 'monday.pawl')
     story(f'backup verify {backup}')
     story(f'backup restore {backup} --data {restored}')
     old = test.pawl_ok('-o', 'json', 'cluster', 'status').json['clusterId']
