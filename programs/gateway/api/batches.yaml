@@ -108,7 +108,7 @@ components:
         children: {type: boolean, description: 'With `delete`, also delete finished children.'}
         onlyThese:
           type: boolean
-          description: With `delete`, also delete a workflow whose children remain.
+          description: With `delete`, accept that children and archived workflows remain.
         reason: {type: string, maxLength: 1024, description: The reason to record in the histories.}
         actor: {type: string, maxLength: 128, description: The user on whose behalf you act.}
         ids: &list

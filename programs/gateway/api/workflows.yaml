@@ -124,6 +124,7 @@ paths:
       operationId: deleteWorkflow
       tags: [control]
       summary: Delete a finished workflow and its history
+      description: Archived runs and children stay. `pawl batch delete` erases those.
       x-permission: control
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'

@@ -59,14 +59,14 @@ REPLAY = "workflow/run/control/replay.c"
 
 # The fragments of these operations have them, or the gateway sets them.
 NOT_IN_CONTROL = ["archived", "listChildren", "onlyThese", "startedRun", "unchangedSince"]
-NOT_IN_BATCHES = ["cause", "listChildren"]
+NOT_IN_BATCHES = ["cause", "checksArchive", "listChildren"]
 NOT_REPLAYED = [
     # They only decide whether a request is accepted, and a replay skips those checks.
     "continues_overdue", "is_dry_run", "repeats", "seen", "started_run", "visit",
     # The history has what came of them.
     "accepts_always", "by", "key", "outputs", "selects_notes", "settles_all", "uses_late_report",
     # They belong to a deletion or a fork.
-    "is_archived", "leaves_children", "lists_children", "new_id",
+    "checks_archive", "is_archived", "leaves_children", "lists_children", "new_id",
 ]
 
 

@@ -125,6 +125,28 @@ def test_the_recipe_covers_the_archive(test: Any) -> None:
     assert missed.code != 0 and 'archive was not searched' in missed.err
 
 
+def test_the_api_starts_no_erasure_that_would_leave_archived_runs(test: Any) -> None:
+    [machine] = Site(test).start()
+    machine.deploy('default', 'check', {'set': {'done': True}})
+    for name in 'abc':
+        machine.pawl('wf', 'start', 'check', '--id', name, '--wait')
+    machine.pawl('retention', 'suspend', '-n', 'default')
+    machine.pawl('auth', 'create', 'app', '--can', 'control', '--out', test.path('app.pawl'))
+    token = test.pawl_ok('auth', 'token', '--connection', test.path('app.pawl')).out.strip()
+
+    def delete(status: int, **body: Any) -> Any:
+        return json.loads(machine.expect(status, 'http', '/v1/namespaces/default/batches',
+                                         {'operation': 'delete', **body}, token))
+
+    problem = delete(400, query='status = completed', children=True)
+    assert problem['values'] == {'option': 'onlyThese'} and 'archive' in problem['detail']
+    assert machine.pawl('batch', 'ls')['batches'] == []
+
+    assert delete(201, query='@workflowId = a', onlyThese=True)['archiveNotSearched']
+    delete(201, query='', ids=['b'])
+    wait_until('both deletions', lambda: machine.pawl('wf', 'count')['count'] == 1)
+
+
 @pytest.mark.parametrize('archived', ['check', 'order'])
 def test_a_family_is_erased_from_both_the_cluster_and_the_archive(test: Any, archived: str) -> None:
     """Only the parent has the attribute, and only one of the two is archived."""

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "proto/base/utf8.h"
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/repairs/repair_options.h"
 #include "proto/value/counted.h"
@@ -358,11 +359,23 @@ static enum pawl_error archiving_note(struct decide *decide, struct batch_row *r
     return PAWL_OK;
 }
 
+/* A query can also match archived runs, so its batch would complete an erasure only in part. */
+static enum pawl_error archive_check(struct decide *decide, const struct batch_row *row)
+{
+    const struct msg_control *control = &row->asked.control;
+    if (!row->skips_archive || row->listed_count > 0 || control->leaves_children ||
+        control->checks_archive || decide->context->level < LEVEL_WHOLE_ERASURES)
+        return PAWL_OK;
+    return option_reject(decide, "onlyThese",
+                         "this namespace archives its workflows, and only pawl batch delete can "
+                         "search the archive; run that on a node, or set 'onlyThese' if archived "
+                         "workflows may stay");
+}
+
 static enum pawl_error batch_store(struct decide *decide, struct batch *batch)
 {
     const struct msg_batch *asked = &batch->row.asked;
     TRY(room_make(decide, asked));
-    TRY(archiving_note(decide, &batch->row));
     batch->key = key_name(decide->arena, asked->namespace_name, id128_bytes(&batch->id));
     batch->progress = (struct batch_progress){.state = BATCH_IS_ON,
                                               .next = run_id_bound(batch->row.begun_us, 0xff),
@@ -415,6 +428,8 @@ static enum pawl_error batch_begin(struct decide *decide, struct bytes namespace
     TRY(options_check(decide, asked));
     TRY(list_check(decide, asked->list, &batch.row.listed_count));
     TRY(outputs_check(decide, &batch.row));
+    TRY(archiving_note(decide, &batch.row));
+    TRY(archive_check(decide, &batch.row));
     TRY(event_make(decide, batch.id, asked));
     if (decide->context->evaluated != NULL) { /* the evaluation continues with this row */
         decide->decision->answer = wf_encode(decide, &schema_batch_row, &batch.row);

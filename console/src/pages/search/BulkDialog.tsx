@@ -107,6 +107,7 @@ export default function BulkDialog({ search, selected, onClose }: BulkDialogProp
   });
   const [effect, setEffect] = useState<Effect>();
   const [renewDeadline, setRenewDeadline] = useState(false);
+  const [deletion, setDeletion] = useState({ children: false, onlyThese: false });
   const [scope, setScope] = useState<Scope>('search');
   const isListed = scope !== 'search';
   const entries = [...new Set(form.list.split('\n').map((line) => line.trim()))].filter(Boolean);
@@ -134,6 +135,7 @@ export default function BulkDialog({ search, selected, onClose }: BulkDialogProp
     rate: form.rate,
     reason: form.reason || undefined,
     ...(operation === 'migrate' && migration),
+    ...(operation === 'delete' && deletion),
     event:
       operation === 'signal' ? { type: form.type, data: tryParseJson(form.data).value } : undefined,
   };
@@ -269,6 +271,20 @@ export default function BulkDialog({ search, selected, onClose }: BulkDialogProp
           checked={renewDeadline}
           onChange={(event) => setRenewDeadline(event.target.checked)}
         />
+      )}
+      {operation === 'delete' && (
+        <>
+          <Checkbox
+            label="Also delete their finished child workflows"
+            checked={deletion.children}
+            onChange={(event) => setDeletion({ ...deletion, children: event.target.checked })}
+          />
+          <Checkbox
+            label="Only these: child workflows and archived workflows may stay"
+            checked={deletion.onlyThese}
+            onChange={(event) => setDeletion({ ...deletion, onlyThese: event.target.checked })}
+          />
+        </>
       )}
       <ReasonField value={form.reason} onChange={set('reason')} />
       <Evaluation request={body} target={target} disabledReason={obstacle} />
