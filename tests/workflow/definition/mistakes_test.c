@@ -105,6 +105,14 @@ static void test_programs(void **state)
         {"shell: { command: 'echo ${ .name | @sh }' }", SILENT, ""},
         {"shell: { command: 'echo \"${ \"${1}\" }\"', arguments: [ a ] }", SILENT, ""},
         {"script: { language: js, code: 'f(${ .name | tojson })' }", SILENT, ""},
+        {"shell: { command: 'echo \"Dear ${ .name | @sh }\"' }", ERROR, "defeat its own quoting"},
+        {"shell: { command: \"sh -c 'echo ${ .name | @sh }'\" }", ERROR, "defeat its own quoting"},
+        {"shell: { command: 'echo \"it''s\" \\\" ${ .name | @sh }' }", SILENT, ""},
+        {"shell: { command: 'echo \"$(cat ${ .name | @sh })\"' }", SILENT, ""},
+        {"shell: { command: \"# Ann's\\necho ${ .name | @sh }\" }", SILENT, ""},
+        {"shell: { command: \"cat <<E\\nAnn's\\nE\\necho ${ .name | @sh }\" }", SILENT, ""},
+        {"script: { language: js, code: \"JSON.parse('${ tojson }')\" }", ERROR, "defeat its own"},
+        {"script: { language: js, code: \"f('a', ${ tojson }, 'b')\" }", SILENT, ""},
         {"shell: { command: 'echo ${ .name }' }", ERROR, "injection"},
         {"shell: { command: '${ \"echo \\(.name)\" }' }", ERROR, "injection"},
         {"container: { image: i, command: 'echo ${.name}' }", ERROR, "injection"},
@@ -131,6 +139,28 @@ static void test_programs(void **state)
           rows, COUNT(rows));
 }
 
+static void test_stored_rows_that_are_uploaded(void **state)
+{
+#define WRITE "call: pawl.file.write, with: "
+#define QUERY "call: sql.shop, with: { readOnly: true, statements: [ { sql: select 1, file: "
+    static const struct row rows[] = {
+        {WRITE "{ name: a.csv, rows: '${ .rows }' }", ERROR, "apostrophe"},
+        {WRITE "{ name: a.csv, from: '${ .pages }' }", ERROR, "apostrophe"},
+        {QUERY "{ name: a.csv } } ] }", ERROR, "apostrophe"},
+        {QUERY "{ name: a.csv, exact: true } } ] }", SILENT, ""},
+        {WRITE "{ name: a.csv, rows: '${ .rows }', exact: false }", SILENT, ""},
+        {WRITE "{ name: a.jsonl, rows: '${ .rows }' }", SILENT, ""},
+        {WRITE "{ name: a.csv, text: '${ .text }' }", SILENT, ""},
+        {WRITE "{ name: a.csv, rows: '${ .rows }' }, output: { as: $input.scan }", SILENT, ""},
+    };
+#undef QUERY
+#undef WRITE
+    (void)state;
+    check(HEAD "do:\n- a: { ",
+          " }\n- b: { call: api.crm, with: { method: put, path: /a, file: '${ . }' } }", rows,
+          COUNT(rows));
+}
+
 static void test_tasks(void **state)
 {
     static const struct row rows[] = {
@@ -151,9 +181,8 @@ static void test_tasks(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_time_zones),
-        cmocka_unit_test(test_error_types_in_a_catch),
-        cmocka_unit_test(test_programs),
+        cmocka_unit_test(test_time_zones), cmocka_unit_test(test_error_types_in_a_catch),
+        cmocka_unit_test(test_programs),   cmocka_unit_test(test_stored_rows_that_are_uploaded),
         cmocka_unit_test(test_tasks),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

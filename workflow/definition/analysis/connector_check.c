@@ -102,7 +102,26 @@ static enum pawl_error http_check(struct compile *compile, struct bytes with)
     return endpoint_check(compile, value_member(with, "endpoint"));
 }
 
-/* Takes a file or a list of them. JSON Lines are never changed. */
+/* Takes a map that describes a file of rows. JSON Lines are never changed. */
+static enum pawl_error exact_check(struct compile *compile, struct bytes file, struct bytes node,
+                                   const char *key)
+{
+    const struct bytes name = value_map_string(file, BYTES_LITERAL("name"));
+    const uint8_t *dot = name.size > 0 ? memrchr(name.data, '.', name.size) : NULL;
+    if (value_member(file, "exact").size > 0 ||
+        (dot != NULL && is_one_of(bytes_of(dot + 1, (size_t)(name.data + name.size - dot - 1)),
+                                  WORDS("jsonl", "ndjson"))))
+        return PAWL_OK;
+
+    TRY(compile_warn(compile, node, FINDING(compile, SPREADSHEET_UPLOAD, named_string("key", key)),
+                     "the service would get these rows with a byte order mark, and with an "
+                     "apostrophe before +49; set 'exact' to true for a program, or to false for a "
+                     "spreadsheet"));
+    compile_mark_blocking(compile, true);
+    return PAWL_OK;
+}
+
+/* Takes a file or a list of them. */
 static enum pawl_error rows_check(struct compile *compile, struct bytes file, const char *key)
 {
     struct node_elements items = node_elements_of(file);
@@ -110,19 +129,69 @@ static enum pawl_error rows_check(struct compile *compile, struct bytes file, co
         if (value_kind_of(item) == VALUE_MAP)
             TRY(rows_check(compile, item, key));
 
-    const struct bytes name = value_map_string(file, BYTES_LITERAL("name"));
-    const uint8_t *dot = name.size > 0 ? memrchr(name.data, '.', name.size) : NULL;
-    if (value_member(file, "rows").size == 0 || value_member(file, "exact").size > 0 ||
-        (dot != NULL && is_one_of(bytes_of(dot + 1, (size_t)(name.data + name.size - dot - 1)),
-                                  WORDS("jsonl", "ndjson"))))
+    return value_member(file, "rows").size > 0
+               ? exact_check(compile, file, node_key(file, "rows"), key)
+               : PAWL_OK;
+}
+
+static bool is_request(struct bytes call)
+{
+    return bytes_equal(call, BYTES_LITERAL("http")) ||
+           bytes_equal(call, BYTES_LITERAL("openapi")) ||
+           bytes_have_prefix(call, BYTES_LITERAL("api."));
+}
+
+/* Returns whether a node is an expression such as `${ . }` or `${ .results[0].file }`. */
+static bool is_input_path(struct bytes node)
+{
+    struct bytes text;
+    size_t begin, end;
+    if (node.size == 0 || !value_string(node, &text) ||
+        !text_expression_find(text, 0, &begin, &end) || end - begin != text.size)
+        return false;
+
+    const struct bytes path = text_expression(text);
+    return memchr(path.data, '.', path.size) != NULL && memchr(path.data, '$', path.size) == NULL;
+}
+
+/* Returns the argument in which a task sends its input to a service as a file, or NULL. */
+static const char *input_upload_of(const struct task *task)
+{
+    const struct bytes with = value_member(task->source, "with");
+    if (!is_request(literal_of(value_member(task->source, "call"))) || task->input_from != NULL)
+        return NULL;
+
+    struct node_pairs fields = node_pairs_of(value_member(with, "files"));
+    for (struct node_pair field; node_pair_next(&fields, &field);)
+        if (is_input_path(field.value))
+            return "files";
+    return is_input_path(value_member(with, "file")) ? "file" : NULL;
+}
+
+/* A reference does not show how its rows were written, so only the writer's successor is known. */
+static enum pawl_error stored_rows_check(struct compile *compile, const struct task *task)
+{
+    const struct bytes call = literal_of(value_member(task->source, "call"));
+    const struct bytes with = value_member(task->source, "with");
+    if (task->next == 0 || task->output_as != NULL || value_member(task->source, "then").size > 0 ||
+        value_member(compile->tasks[task->owner]->source, "fork").size > 0)
         return PAWL_OK;
 
-    TRY(compile_warn(compile, node_key(file, "rows"),
-                     FINDING(compile, SPREADSHEET_UPLOAD, named_string("key", key)),
-                     "the service would get these rows with a byte order mark, and with an "
-                     "apostrophe before +49; set 'exact' to true for a program, or to false for a "
-                     "spreadsheet"));
-    compile_mark_blocking(compile, true);
+    const char *key = input_upload_of(compile->tasks[task->next]);
+    if (key == NULL)
+        return PAWL_OK;
+    if (bytes_equal(call, BYTES_LITERAL("pawl.file.write")))
+        return value_member(with, "from").size > 0
+                   ? exact_check(compile, with, node_key(with, "from"), key)
+                   : rows_check(compile, with, key);
+
+    struct node_elements statements = node_elements_of(value_member(with, "statements"));
+    for (struct bytes statement; bytes_have_prefix(call, BYTES_LITERAL("sql.")) &&
+                                 node_element_next(&statements, &statement);) {
+        const struct bytes file = value_member(statement, "file");
+        if (value_member(file, "name").size > 0)
+            TRY(exact_check(compile, file, node_key(statement, "file"), key));
+    }
     return PAWL_OK;
 }
 
@@ -173,8 +242,7 @@ static enum pawl_error task_check(struct compile *compile, struct bytes source)
 {
     const struct bytes call = literal_of(value_member(source, "call")),
                        with = value_member(source, "with");
-    if (bytes_equal(call, BYTES_LITERAL("http")) || bytes_equal(call, BYTES_LITERAL("openapi")) ||
-        bytes_have_prefix(call, BYTES_LITERAL("api.")))
+    if (is_request(call))
         TRY(uploads_check(compile, with));
     if (bytes_equal(call, BYTES_LITERAL("http")))
         return http_check(compile, with);
@@ -199,6 +267,7 @@ enum pawl_error connector_arguments_check(struct compile *compile)
     for (uint32_t i = 1; i < compile->task_count; i++) {
         const struct bytes source = compile->tasks[i]->source;
         TRY(task_check(compile, source));
+        TRY(stored_rows_check(compile, compile->tasks[i]));
         TRY(task_check(compile, value_member(value_member(value_member(source, "metadata"), "pawl"),
                                              "compensate")));
     }
