@@ -33,8 +33,9 @@ static enum exit_code schema_print(const struct arguments *arguments)
     }
     const enum dialect dialect = is_mariadb ? DIALECT_MARIADB : DIALECT_POSTGRESQL;
     char schema[SCHEMA_BYTES];
-    snprintf(schema, sizeof schema, "%s%s%s", key_statements[dialect].schema, table_schema(dialect),
-             delivered_schema(dialect));
+    /* A running connector that saw only pawl_outbox would also try to create pawl_delivered. */
+    snprintf(schema, sizeof schema, "%s%s%s", key_statements[dialect].schema,
+             delivered_schema(dialect), table_schema(dialect));
     skeleton_announce(arguments, "sql", schema);
     if (!wants_json(arguments))
         fputs(schema, stdout);

@@ -93,6 +93,19 @@ bool delivered_exists(struct table *table, bool *exists_out)
     return true;
 }
 
+bool delivered_create(struct table *table)
+{
+    /* In PostgreSQL, only the owner of pawl_outbox may do that, because any other would be the
+     * only one with access to the new table. The block makes the indexes part of one statement. */
+    const bool is_postgresql = table->connection->driver->dialect == DIALECT_POSTGRESQL;
+    char sql[STATEMENT_BYTES] = "";
+    if (is_postgresql)
+        append(sql, "do $$ begin if (select pg_get_userbyid(relowner) from pg_class where oid = "
+                    "'pawl_outbox'::regclass) = current_user then ");
+    append(sql, "%s%s", sql_of(table)->schema, is_postgresql ? "end if; end $$" : "");
+    return table_execute(table, sql, &(uint64_t){0});
+}
+
 const char *delivered_copy_statement(struct table *table, const struct lineage *lineage)
 {
     const char *const *placeholders = sql_of(table)->placeholders;

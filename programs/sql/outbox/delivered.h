@@ -14,6 +14,8 @@ const char *delivered_schema(enum dialect dialect);
 
 /* A database that 0.8.0 has set up has no such table. */
 bool delivered_exists(struct table *table, bool *exists_out);
+/* Adds the table to such a database. It can also succeed without having done so. */
+bool delivered_create(struct table *table);
 /* Returns the statement that copies a row of pawl_outbox, whose parameters are the log index and
  * `seq`. Returns NULL on a failure. */
 const char *delivered_copy_statement(struct table *table, const struct lineage *lineage);

@@ -144,11 +144,17 @@ static bool copies_inspect(struct round *round)
     if (!delivered_exists(&round->table, &exists))
         return false;
 
-    if (!exists && outbox->copies != COPIES_WITHOUT_TABLE)
-        log_print("warn",
-                  "%s: there is no table pawl_delivered, so a restore loses the rows after its "
-                  "backup; run the statements that `pawl sql schema` prints",
-                  outbox->pool->name);
+    if (!exists && outbox->copies != COPIES_WITHOUT_TABLE) {
+        /* Waiting for an administrator instead would turn an upgrade into an outage. */
+        (void)delivered_create(&round->table);
+        if (round->table.connection->is_broken || !delivered_exists(&round->table, &exists))
+            return false;
+        log_print(exists ? "info" : "warn", "%s: %s", outbox->pool->name,
+                  exists ? "created the table pawl_delivered"
+                         : "this user cannot create the table pawl_delivered, without which a "
+                           "restore loses the rows after its backup; run the statements that "
+                           "`pawl sql schema` prints");
+    }
     outbox->copies = exists ? COPIES_KEPT : COPIES_WITHOUT_TABLE;
     return !exists || !may_send(outbox) || delivered_has_expired(&round->table, &round->must_prune);
 }

@@ -374,6 +374,30 @@ def case_a_restore_returns_the_rows_after_its_backup(test, dialect):
             'select count(distinct topic) from pawl_delivered') == [(expected,)])
 
 
+@pytest.mark.parametrize('dialect', DIALECTS)
+def test_an_older_database_gets_the_table_of_delivered_rows(test, dialect):
+    shop = Shop(test, dialect)
+    shop.program.terminate()
+    assert shop.program.wait() == 0
+    shop.server.create_schema()
+    shop.server.query('drop table pawl_delivered')
+    shop.insert(('once', {'id': 'kept'}))
+    shop.start()
+    shop.settle()
+    assert shop.server.query('select topic from pawl_delivered') == [('once',)]
+    if dialect != 'postgresql':
+        return
+
+    # A user that does not own the outbox delivers as before.
+    shop.server.administer('alter table pawl_outbox owner to current_user')
+    shop.server.administer('grant all on pawl_outbox to shop')
+    shop.server.query('drop table pawl_delivered')
+    wait_until('the warning', lambda: 'cannot create the table' in shop.program.log())
+    shop.insert(('once', {'id': 'not-kept'}))
+    shop.settle()
+    assert shop.runs('once') == 2
+
+
 @pytest.mark.quick
 def case_an_invalid_rule_is_rejected_with_its_position(test):
     for outbox, why in (([], 'at least one rule'), ({'topic': 'a'}, 'must be a list'),
