@@ -147,6 +147,7 @@ static void test_stored_rows_that_are_uploaded(void **state)
         {WRITE "{ name: a.csv, rows: '${ .rows }' }", ERROR, "apostrophe"},
         {WRITE "{ name: a.csv, from: '${ .pages }' }", ERROR, "apostrophe"},
         {QUERY "{ name: a.csv } } ] }", ERROR, "apostrophe"},
+        {QUERY "{ name: a.csv } } ] }, output: { as: '.results[0].file' }", ERROR, "apostrophe"},
         {QUERY "{ name: a.csv, exact: true } } ] }", SILENT, ""},
         {WRITE "{ name: a.csv, rows: '${ .rows }', exact: false }", SILENT, ""},
         {WRITE "{ name: a.jsonl, rows: '${ .rows }' }", SILENT, ""},

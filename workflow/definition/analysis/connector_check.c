@@ -141,17 +141,26 @@ static bool is_request(struct bytes call)
            bytes_have_prefix(call, BYTES_LITERAL("api."));
 }
 
-/* Returns whether a node is an expression such as `${ . }` or `${ .results[0].file }`. */
+/* Returns whether an expression, such as `.results[0].file`, reads its input and no variable. */
+static bool reads_only_input(struct bytes expression)
+{
+    return expression.size > 0 && memchr(expression.data, '.', expression.size) != NULL &&
+           memchr(expression.data, '$', expression.size) == NULL;
+}
+
 static bool is_input_path(struct bytes node)
 {
     struct bytes text;
     size_t begin, end;
-    if (node.size == 0 || !value_string(node, &text) ||
-        !text_expression_find(text, 0, &begin, &end) || end - begin != text.size)
-        return false;
+    return node.size > 0 && value_string(node, &text) &&
+           text_expression_find(text, 0, &begin, &end) && end - begin == text.size &&
+           reads_only_input(text_expression(text));
+}
 
-    const struct bytes path = text_expression(text);
-    return memchr(path.data, '.', path.size) != NULL && memchr(path.data, '$', path.size) == NULL;
+static bool passes_result_on(const struct task *task)
+{
+    const struct bytes filter = value_member(value_member(task->source, "output"), "as");
+    return task->output_as == NULL || is_input_path(filter) || reads_only_input(literal_of(filter));
 }
 
 /* Returns the argument in which a task sends its input to a service as a file, or NULL. */
@@ -173,7 +182,7 @@ static enum pawl_error stored_rows_check(struct compile *compile, const struct t
 {
     const struct bytes call = literal_of(value_member(task->source, "call"));
     const struct bytes with = value_member(task->source, "with");
-    if (task->next == 0 || task->output_as != NULL || value_member(task->source, "then").size > 0 ||
+    if (task->next == 0 || !passes_result_on(task) || value_member(task->source, "then").size > 0 ||
         value_member(compile->tasks[task->owner]->source, "fork").size > 0)
         return PAWL_OK;
 
