@@ -165,7 +165,8 @@ struct command_line {
     struct offline_options offline;
     offline_command *command; /* NULL: run a node */
     const char *config;       /* a file; NULL: none */
-    bool is_check, resumes;
+    bool is_check, resumes, has_invalid_setting;
+    struct pawl_diag setting_diag;
 };
 
 enum { FIRST_SETTING = 1000 };
@@ -178,15 +179,22 @@ static void say_help(void)
     buffer_done(&settings);
 }
 
+/* An invalid setting is reported in the log format, which a later option can still select. */
+static void take_setting(struct command_line *line, size_t number)
+{
+    if (line->has_invalid_setting && strcmp(setting_table[number].name, "log-format") != 0)
+        return;
+    if (settings_option(&line->settings, number, optarg, &line->setting_diag) != PAWL_OK)
+        line->has_invalid_setting = true;
+}
+
 /* EXIT_SUCCESS: go on; is_done_out: there is nothing more to do. */
 static int take_option(struct command_line *line, int option, bool *is_done_out)
 {
-    struct pawl_diag diag = {0};
-    if (option >= FIRST_SETTING)
-        return settings_option(&line->settings, (size_t)(option - FIRST_SETTING), optarg, &diag) ==
-                       PAWL_OK
-                   ? EXIT_SUCCESS
-                   : usage(diag.text);
+    if (option >= FIRST_SETTING) {
+        take_setting(line, (size_t)(option - FIRST_SETTING));
+        return EXIT_SUCCESS;
+    }
     switch (option) {
     case 'c':
         line->config = optarg;
@@ -319,6 +327,8 @@ static int run(struct command_line *line, int argc, char **argv)
     if (optind < argc)
         return usage("unexpected argument; pawld takes options only");
     const enum pawl_error error = settings_complete(line, &diag);
+    if (line->has_invalid_setting)
+        return usage(line->setting_diag.text);
     if (error != PAWL_OK)
         return refuse(error, diag.text);
     const char *problem = problem_of(line);

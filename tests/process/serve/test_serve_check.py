@@ -59,6 +59,12 @@ namespaces:
     assert re.findall(r'pawl.yaml:(\d+):', outcome.err) == ['4', '11'], outcome.err
 
 
+def test_an_older_hold_names_the_valid_versions(test: Any) -> None:
+    path = test.write('pawl.yaml', 'node:\n  maxClusterVersion: 13\n')
+    outcome = test.pawl('serve', path, '--check')
+    assert re.search(r'pawl.yaml:2:22: .*"13" is not a cluster version', outcome.err), outcome.err
+
+
 def keys_of(schema: Any) -> set[str]:
     if not isinstance(schema, dict):
         return set()
