@@ -126,7 +126,7 @@ struct bytes part_subject(const struct joined_part *part)
     return node_quote(part->source->splitter->work, part->source->splitter->expression, node);
 }
 
-void part_explain_missing(const struct joined_part *part, struct doubt *doubt)
+void part_explain_missing(const struct joined_part *part, bool keeps_result, struct doubt *doubt)
 {
     const struct node *path = part_node(part);
     if (path == NULL || (!part->is_absent && path->kind != NODE_INDEX))
@@ -137,7 +137,8 @@ void part_explain_missing(const struct joined_part *part, struct doubt *doubt)
     const struct absence *found = part->is_absent ? absence_find(splitter->work, path) : NULL;
 
     /* A default for the beginning of a longer path would be indexed. */
-    const bool needs_default = use->is_in_text && path == use->node && part->is_null;
+    const bool needs_default =
+        !keeps_result && use->is_in_text && path == use->node && part->is_null;
     absence_explain(splitter->work, splitter->expression,
                     found != NULL ? found : &(struct absence){.node = path}, needs_default, doubt);
 }

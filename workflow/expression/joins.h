@@ -36,8 +36,9 @@ struct joined_part {
 
 /* Returns the subject of a doubt about the part, or no bytes if its place is not known. */
 struct bytes part_subject(const struct joined_part *part);
-/* These set the fix of such a doubt, if one is known. The first also sets the members. */
-void part_explain_missing(const struct joined_part *part, struct doubt *doubt);
+/* These set the fix of such a doubt, if one is known. The first also sets the members, and with
+ * `keeps_result` suggests no default, which could change the text. */
+void part_explain_missing(const struct joined_part *part, bool keeps_result, struct doubt *doubt);
 void part_explain_unescaped(const struct joined_part *part, struct doubt *doubt);
 
 /* The text of a part that is not a string, or is not known. */

@@ -463,7 +463,7 @@ def case_a_scenario_shows_what_a_cluster_would(test):
 
     shown = test.pawl('def', 'test', scenarios).out
     assert shown.splitlines()[-1] == '2 scenarios, 1 failed'
-    assert 'a part of the idempotency key is missing' in shown and '.line? // ""' in shown
+    assert 'a part of the idempotency key is missing' in shown and "as in '.line?'" in shown
 
 
 @pytest.mark.shared

@@ -145,7 +145,8 @@ static void a_result_is_checked_for_its_use(void **state)
     assert_string_equal(doubts_of("{ a: .none, b: .unheard? }", RESULT_DATA), "");
 
     assert_string_equal(doubts_of("\"\\(.n)-\\(.unheard)\"", RESULT_KEY),
-                        "missing-key-part \"\\(.n)-\\((.unheard? // \"\"))\"");
+                        "missing-key-part \"\\(.n)-\\(.unheard?)\"");
+    assert_string_equal(doubts_of("\"\\(.n)-\\(.unheard?)\"", RESULT_KEY), "");
     assert_string_equal(doubts_of(".name + (.empty // \"\")", RESULT_KEY),
                         "missing-key-part .name + (.empty? // \"\")");
     assert_string_equal(doubts_of(".name + .empty?", RESULT_KEY), "");

@@ -29,6 +29,7 @@ struct flaw_search {
     struct bytes argument, member; /* the outermost two keys */
     uint32_t depth;
     uint32_t sent_depth; /* of the key under which no value may be absent; 0: none is open */
+    bool rejects_null;   /* even with a mark, as the text of a rule does */
     struct string_state string;
     const struct expression *named; /* whose name is known, because a list can have many flaws */
     struct bytes expression_name;
@@ -126,10 +127,12 @@ static struct flaw explained(const struct flaw_search *search, struct flaw flaw,
     if (!has_room_for(search->found, &flaw) || !has_room_for(&search->string.others, &flaw))
         return flaw;
 
+    /* A service may already know the key "17-null", and would pay again for "17-". */
+    const bool keeps_result = flaw_is_of_key(&flaw) && !search->rejects_null;
     if (flaw.kind == FLAW_RESERVED)
         part_explain_unescaped(part, &facts);
     else
-        part_explain_missing(part, &facts);
+        part_explain_missing(part, keeps_result, &facts);
     flaw.members = facts.members;
     flaw.fix = facts.fix;
     return flaw;
@@ -484,7 +487,7 @@ static enum pawl_error result_check(const struct expression *expression,
         return PAWL_E_NO_MEMORY;
 
     search->enter(search, bytes_string(arguments[use]));
-    search->is_in_text = is_in_text;
+    search->is_in_text = ((struct flaw_search *)search)->rejects_null = is_in_text;
     expression_observe_joins(&evaluated, context, search);
     search->leave(search);
     TRY(flaw_search_error(search));
