@@ -7,6 +7,8 @@ import { maySpanClusters } from './token.js';
 /** In flight, before further ones are combined. */
 const SINGLE_CALLS_MAX = 8;
 const BODY_BYTES_MAX = 32 << 10;
+/** The call of a worker has many reports. */
+const WORK_LENGTH_MAX = 64 << 10;
 const GROUP_DELAY_MS = 1;
 const CONNECTIONS_MAX = { writes: 64, polls: 16, waits: 256, steps: Infinity };
 
@@ -35,7 +37,8 @@ interface Traffic {
 const traffics = new Map<string | Transport, Traffic>();
 
 /** A UTF-16 code unit takes one to three bytes. */
-function isSmall(body: Call['body'] = ''): boolean {
+function isSmall({ body = '', hasPeers }: Call): boolean {
+  if (hasPeers) return body.length <= WORK_LENGTH_MAX;
   if (typeof body !== 'string') return body.length <= BODY_BYTES_MAX;
   if (3 * body.length <= BODY_BYTES_MAX) return true;
   return body.length <= BODY_BYTES_MAX && new TextEncoder().encode(body).length <= BODY_BYTES_MAX;
@@ -46,6 +49,12 @@ function kindOf({ method, path, waitMs, hasPeers }: Call): keyof typeof CONNECTI
   if (hasPeers) return 'steps';
   if (waitMs > 0) return 'waits';
   return method === 'GET' || path.includes('?reply=true') ? 'polls' : 'writes';
+}
+
+/** Returns how long a call may wait for others. That of a worker has already waited for its tick. */
+function delayMsOf({ method, hasPeers }: Call, lane: Lane): number {
+  if (hasPeers) return 0;
+  return Math.max(GROUP_DELAY_MS + lane.extraDelayMs, method === 'POST' ? lane.patienceMs : 0);
 }
 
 /** Returns an attempt that is answered immediately. Its caller then asks again. */
@@ -90,7 +99,7 @@ export class Combiner {
     if (!combinable.test(path)) return transport.send(call);
 
     const lane = this.#lanes[kindOf(call)];
-    if (!transport.canCombine || !isSmall(call.body)) return this.#alone(lane, call);
+    if (!transport.canCombine || !isSmall(call)) return this.#alone(lane, call);
 
     const identity = transport.identity ?? transport;
     const traffic = traffics.get(identity) ?? { inFlight: 0, open: new Map<string, Group>() };
@@ -108,7 +117,10 @@ export class Combiner {
       if (isConfined && call.hasPeers) return await this.#alone(lane, call);
 
       const group = this.#groupFor(traffic, call, shared, isConfined ? namespace : '');
+      group.sendWithin(delayMsOf(call, lane));
       const response = await group.join({ call, lane, namespace, own });
+      if (!response) lane.noteLoneCall();
+      else if (call.method === 'POST') lane.noteDuration(performance.now() - now);
       return response ?? (await this.#alone(lane, this.#resume(call, now)));
     } finally {
       if (--traffic.inFlight === 0) traffics.delete(identity);
@@ -148,16 +160,10 @@ export class Combiner {
     const existing = open.get(key);
     if (existing?.hasSpace) return existing;
 
-    const group = new Group(this.#url, this.#transport, headers, call);
-    const send = (): void => {
+    const group = new Group(this.#url, this.#transport, headers, call, () => {
       if (open.get(key) === group) open.delete(key);
-      void group.send();
-    };
+    });
     open.set(key, group);
-
-    // Idle workers have polls in flight too, so a delay would add to the latency of every step.
-    if (call.hasPeers) setImmediate(send);
-    else setTimeout(send, GROUP_DELAY_MS + extraDelayMs);
     return group;
   }
 }

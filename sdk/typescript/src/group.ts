@@ -73,19 +73,29 @@ export class Group {
   readonly #transport: Transport;
   readonly #headers: HeaderMap;
   readonly #senders: keyof typeof FIRST_LINE_MS;
+  readonly #onSend: () => void;
   readonly #waiting = new Set<Member>();
   /** The request counts in a lane only while that lane has calls in it. These are their numbers. */
   readonly #lanes = new Map<Lane, number>();
   #sent: Member[] = [];
   /** Set once the group is sent. */
   #controller: AbortController | undefined;
+  #dueAt = Infinity;
+  #timer: ReturnType<typeof setTimeout> | undefined;
   #length = 0;
   #lineCount = 0;
 
-  constructor(url: string, transport: Transport, headers: HeaderMap, { hasPeers }: Call) {
+  constructor(
+    url: string,
+    transport: Transport,
+    headers: HeaderMap,
+    { hasPeers }: Call,
+    onSend: () => void,
+  ) {
     this.#url = url;
     this.#transport = transport;
     this.#headers = headers;
+    this.#onSend = onSend;
     this.#senders = hasPeers ? 'workers' : 'clients';
   }
 
@@ -113,7 +123,19 @@ export class Group {
     });
   }
 
-  async send(): Promise<void> {
+  /** The most urgent call decides when the group leaves. A worker's calls all have no delay. */
+  sendWithin(delayMs: number): void {
+    const dueAt = performance.now() + delayMs;
+    if (dueAt >= this.#dueAt) return;
+
+    this.#dueAt = delayMs === 0 ? -Infinity : dueAt; // An immediate is scheduled only once.
+    clearTimeout(this.#timer);
+    if (delayMs === 0) setImmediate(() => void this.#send());
+    else this.#timer = setTimeout(() => void this.#send(), Math.floor(delayMs));
+  }
+
+  async #send(): Promise<void> {
+    this.#onSend();
     const members = (this.#sent = [...this.#waiting]);
     if (members.length < 2) return members[0]?.settle();
 

@@ -284,6 +284,37 @@ test('waits that arrive one by one share requests, and delay no start', async ()
   expect(requests.find(({ path }) => path === START.path)?.headers).toEqual({});
 });
 
+test('starts wait for others only while they are slow, and hold back no result', async () => {
+  const [requests, send] = busyCombiner();
+  const execute = () => send({ waitMs: 7000 });
+  /** Returns the delay of two calls, which are then answered after that time. */
+  const delayMs = async (durationMs: number, second = execute): Promise<number> => {
+    const begin = performance.now();
+    const both = Promise.all([execute(), second()]);
+    while (requests.length === 0) await vi.advanceTimersByTimeAsync(1);
+    const [sentAt, request] = [performance.now(), requests.pop()];
+    request?.onLine?.(Buffer.from(''));
+    await vi.advanceTimersByTimeAsync(durationMs);
+    for (const index of [0, 1]) {
+      request?.onLine?.(Buffer.from(`{"index":${index},"status":200,"body":{}}`));
+    }
+    await both;
+    return sentAt - begin;
+  };
+
+  expect(await delayMs(1000)).toBe(1);
+  for (let i = 0; i < 20; i++) await delayMs(1000);
+  expect(await delayMs(1000)).toBe(24);
+
+  void execute(); // No other call joins this one.
+  await vi.advanceTimersByTimeAsync(25);
+  expect(requests.splice(0)).toMatchObject([{ path: START.path }]);
+  expect(await delayMs(1000)).toBe(12);
+
+  expect(await delayMs(3, () => send(RESULT))).toBe(1);
+  expect(await delayMs(3)).toBe(1);
+});
+
 test('a failure to connect does not pause the combining', async () => {
   const send = vi.fn(() => Promise.reject(noResponse('url', 'NETWORK', 'refused', false)));
   const combiner = new Combiner('url', { ...TRANSPORT, send });

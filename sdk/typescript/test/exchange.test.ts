@@ -2,10 +2,10 @@
 import { once } from 'node:events';
 import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
 
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 
 import { Exchange } from '../dist/worker/exchange.js';
-import { Service, type ServiceOptions, Services } from '../dist/worker/service.js';
+import type { ServiceOptions } from '../dist/worker/service.js';
 import { Workers } from '../dist/worker/shared-thread.js';
 
 function connected() {
@@ -61,23 +61,10 @@ test("a finished step is reported before another worker's handler can block the 
   const sentBeforeBlocking = new Promise((resolve) => {
     add(() => resolve(receiveMessageOnPort(port2)?.message));
   });
-  port2.postMessage([1, 2].map((worker) => [worker, { kind: 'polled' }]));
+  port2.postMessage([1, 2].map((worker) => [worker, { kind: 'polled', response: [] }]));
 
-  const report = { kind: 'ended', fence: 'fence', ending, arePeersDue: true };
-  expect(await sentBeforeBlocking).toEqual([[1, report]]);
-});
-
-test('a report does not keep waiting for a worker whose handler blocks', async () => {
-  const { port1, port2 } = new MessageChannel();
-  onTestFinished(() => port1.close());
-  const run = vi.spyOn(Service.prototype, 'run').mockResolvedValue();
-  const receive = vi.spyOn(Service.prototype, 'receive').mockReturnValue();
-  onTestFinished(() => [run, receive].forEach((spy) => spy.mockRestore()));
-  const options = { urls: [] as string[], namespace: 'shop' } as ServiceOptions;
-  new Services(port2).open(1, options);
-
-  const report = { kind: 'ended', fence: 'fence', arePeersDue: true };
-  const received = new Promise((resolve) => receive.mockImplementation(resolve));
-  port1.postMessage([[1, report]]);
-  expect(await received).toEqual(report);
+  expect(await sentBeforeBlocking).toEqual([
+    [1, { kind: 'started' }],
+    [1, { kind: 'ended', fence: 'fence', ending }],
+  ]);
 });

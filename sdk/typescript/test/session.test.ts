@@ -6,6 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { Gateways } from '../dist/gateways.js';
 import { PawlError } from '../dist/index.js';
 import { Service } from '../dist/worker/service.js';
+import { Ticks } from '../dist/worker/ticks.js';
 
 interface Request {
   route: string | undefined;
@@ -13,6 +14,9 @@ interface Request {
   resolve: (answer: unknown) => void;
   reject: (error: Error) => void;
 }
+
+/** A promise callback can schedule the tick after the first immediate. */
+const afterTick = () => setImmediate().then(() => setImmediate());
 
 function start() {
   const requests: Request[] = [];
@@ -25,7 +29,7 @@ function start() {
   const warnings: string[] = [];
   const post = ({ message }: { message?: string }) => message && warnings.push(message);
   const options = { urls: [], namespace: 'shop', token: 'token', types: ['a'], slots: 4 };
-  const service = new Service(options as never, post as never, () => false);
+  const service = new Service(options as never, post as never, () => false, new Ticks());
   void service.run();
   onTestFinished(() => {
     service.close();
@@ -40,11 +44,11 @@ function start() {
     async assign(...fences: string[]) {
       const steps = fences.map((fence) => ({ fence, run: 'run', step: 1 }));
       requests.at(-1)?.resolve({ steps, revoked: [], leaseMs: 10_000 });
-      await setImmediate();
+      await afterTick();
     },
     async complete(fence: string, members = '', turn?: string) {
       const ending = { outcome: 'completed', members, turn } as const;
-      service.receive({ kind: 'ended', fence, ending, arePeersDue: false });
+      service.receive({ kind: 'ended', fence, ending });
       await setImmediate();
     },
   };
@@ -64,6 +68,7 @@ test('only the first of several slow steps holds back a poll', async () => {
   expect(requests).toHaveLength(2);
 
   await vi.advanceTimersByTimeAsync(5);
+  await afterTick();
   await assign('b');
   await assign('c');
   expect(requests).toHaveLength(5);
@@ -75,6 +80,7 @@ test('only a revocation after the end of the lease is logged, and once', async (
     const steps = fences.map((fence) => ({ fence, type: 't', workflowId: fence }));
     requests.at(-1)?.resolve({ steps, revoked, leaseMs });
     await vi.advanceTimersByTimeAsync(5);
+    await afterTick();
   };
   await answer(['a', 'b'], [], 600_000);
   for (const revoked of [['a'], ['a', 'b'], ['a', 'b']]) await answer([], revoked, 0);

@@ -12,16 +12,15 @@ import { Gateways, Retries } from '../gateways.js';
 import type { ConnectionOptions } from '../node/options.js';
 import { nodePlatform } from '../node/transport.js';
 import { codesOf, sleep } from '../platform.js';
-import { type Batch, Exchange } from './exchange.js';
+import { Exchange } from './exchange.js';
 import type { Progress } from './progress.js';
 import type { EncodedEnding } from './reports.js';
 import { type Polled, Session, type SessionOptions } from './session.js';
+import { Ticks } from './ticks.js';
 import { Watchdog, type WatchdogOptions } from './watchdog.js';
 
 const DELIVERY_CHECK_MS = 10;
 const RECOVERY_CHECK_MS = 100;
-/** The longest time that reports wait for those of other workers, whose handlers may block. */
-const PEERS_WAIT_MS = 3;
 
 export interface ServiceOptions extends SessionOptions, Pick<ConnectionOptions, 'tls' | 'agent'> {
   urls: string[];
@@ -33,8 +32,7 @@ export interface ServiceOptions extends SessionOptions, Pick<ConnectionOptions, 
 }
 
 export type ToService =
-  // `arePeersDue` means that other workers are about to start their handlers.
-  | { kind: 'ended'; fence: string; ending: EncodedEnding; arePeersDue: boolean }
+  | { kind: 'ended'; fence: string; ending: EncodedEnding }
   | { kind: 'progress'; fence: string; progress: Progress }
   | { kind: 'chunk'; fence: string; chunk: string }
   | { kind: 'save'; fence: string; sequence: number; value: string }
@@ -46,7 +44,12 @@ export type ToService =
   | { kind: 'deliver' }
   | { kind: 'leave'; running: string[] };
 
-export type ToServices = ToService | { kind: 'open'; options: ServiceOptions } | { kind: 'close' };
+export type ToServices =
+  | ToService
+  | { kind: 'open'; options: ServiceOptions }
+  // The worker has started the steps that it has received, or has no slots for them.
+  | { kind: 'started' }
+  | { kind: 'close' };
 
 /** A `PawlError` in a form that can pass between threads. */
 export interface SentError extends PawlErrorDetails {
@@ -93,6 +96,7 @@ export class Service {
   readonly #gateways: Gateways;
   readonly #retired = new Set<Session>();
   readonly #hasPeers: () => boolean;
+  readonly #ticks: Ticks;
   readonly #watchdog: Watchdog | undefined;
   #current: Session;
   #token: string;
@@ -103,7 +107,9 @@ export class Service {
     options: ServiceOptions,
     post: (message: FromService) => void,
     hasPeers: () => boolean,
+    ticks: Ticks,
   ) {
+    this.#ticks = ticks;
     this.#hasPeers = hasPeers;
     this.#options = options;
     this.#post = post;
@@ -228,6 +234,7 @@ export class Service {
       warn: (message) => this.#post({ kind: 'warning', message }),
       settle: (fence, isAccepted) => this.#settle(fence, isAccepted),
       hasPeers: this.#hasPeers,
+      ticks: this.#ticks,
     });
   }
 
@@ -266,20 +273,23 @@ export class Service {
 export class Services {
   readonly #all = new Map<number, Service>();
   readonly #exchange: Exchange<FromService, ToServices>;
-  readonly #unread: Batch<ToServices>[] = [];
-  #timer: NodeJS.Timeout | undefined;
+  readonly #ticks = new Ticks();
 
   constructor(port: MessagePort) {
     // A batch has what all gateways have answered in one iteration of the event loop.
-    this.#exchange = new Exchange(port, setImmediate, (batch) => this.#collect(batch));
+    this.#exchange = new Exchange(port, setImmediate, (batch) => {
+      for (const [id, message] of batch) this.#receive(id, message);
+    });
   }
 
   open(id: number, options: ServiceOptions): void {
     const post = (message: FromService): void => {
-      this.#exchange.queue(id, message, message.kind === 'polled' ? [message.response] : []);
+      const steps = message.kind === 'polled' && message.response;
+      if (steps) this.#ticks.noteReceived(id);
+      this.#exchange.queue(id, message, [steps]);
     };
     const run = async (): Promise<void> => {
-      const service = new Service(options, post, () => this.#all.size > 1);
+      const service = new Service(options, post, () => this.#all.size > 1, this.#ticks);
       this.#all.set(id, service);
       await service.run();
     };
@@ -288,25 +298,13 @@ export class Services {
     run().catch((error: unknown) => post({ kind: 'crashed', error: error as Error }));
   }
 
-  /** Reports that are read together share a request, which costs the cluster less. */
-  #collect(batch: Batch<ToServices>): void {
-    this.#unread.push(batch);
-    const last = batch.at(-1)?.[1];
-    if (last?.kind !== 'ended' || !last.arePeersDue) return this.#read();
-    this.#timer ??= setTimeout(() => this.#read(), PEERS_WAIT_MS);
-  }
-
-  #read(): void {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
-    for (const [id, message] of this.#unread.splice(0).flat()) this.#receive(id, message);
-  }
-
   #receive(id: number, message: ToServices): void {
     if (message.kind === 'open') return this.open(id, message.options);
+    if (message.kind === 'started') return this.#ticks.noteStarted(id);
     if (message.kind !== 'close') return this.#all.get(id)?.receive(message);
 
     this.#all.get(id)?.close();
     this.#all.delete(id);
+    this.#ticks.noteStarted(id);
   }
 }

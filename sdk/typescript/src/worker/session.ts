@@ -14,6 +14,7 @@ import type { Progress } from './progress.js';
 import { type EncodedEnding, type Report, reportsBody } from './reports.js';
 import { failed, finalError, stoppedReport, undeliverable } from './step.js';
 import { Streams } from './streams.js';
+import type { Ticks } from './ticks.js';
 
 const LEASE_MS_DEFAULT = 10_000;
 const REPORTS_MAX = 256;
@@ -101,6 +102,7 @@ export interface SessionListener {
   settle(fence: string, isAccepted: boolean): void;
   /** Whether the process has other workers, with which polls and reports can share a request. */
   hasPeers(): boolean;
+  ticks: Ticks;
 }
 
 export class Session {
@@ -255,16 +257,19 @@ export class Session {
    * asks its followers to confirm a poll that arrives without a write.
    */
   async yieldToReport({ fences }: Polled): Promise<void> {
-    const hasSlowSteps = this.unfinished().length > fences.length;
-    if (fences.length === 0 || hasSlowSteps) return;
+    if (fences.length === 0) return;
 
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, QUICK_STEP_MS);
-      this.#onReport = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
+    const hasSlowSteps = this.unfinished().length > fences.length;
+    if (!hasSlowSteps) {
+      await new Promise<void>((resolve) => {
+        const timer = setTimeout(resolve, QUICK_STEP_MS);
+        this.#onReport = () => {
+          clearTimeout(timer);
+          resolve();
+        };
+      });
+    }
+    await this.#listener.ticks.next('polls');
   }
 
   /** Reports how a step ended, if it belongs to this session. */
@@ -292,7 +297,8 @@ export class Session {
       return;
     }
 
-    // A sender takes the queue on its next turn, so only the first entry needs to start one.
+    this.#onReport?.();
+    // A sender takes the queue in the next tick, so only the first entry needs to start one.
     if (this.#unsent.push(held) > 1 || this.#senders.size >= REPORT_REQUESTS_MAX) return;
     const sender: Promise<void> = this.#sendUnsent(() => this.#senders.delete(sender));
     this.#senders.add(sender);
@@ -441,8 +447,8 @@ export class Session {
   }
 
   async #sendUnsent(done: () => void): Promise<void> {
-    await setImmediate();
     while (this.#unsent.length > 0) {
+      await this.#listener.ticks.next('reports');
       let count = 0;
       let size = 0;
       for (const held of this.#unsent) {
@@ -450,7 +456,6 @@ export class Session {
         if (count === REPORTS_MAX || (count > 0 && size > BATCH_BYTES_MAX)) break;
         count++;
       }
-      this.#onReport?.();
       await this.#deliver(this.#unsent.splice(0, count));
     }
     done();
@@ -500,7 +505,10 @@ export class Session {
     const body = reportsBody(reports as Report[]);
     try {
       const attempt = this.#post('reports', body, REPORT_TIMEOUT_MS, isResultOf(reports));
-      const { results } = (await this.#gateways.send(attempt)) as Schemas['ReportsResponse'];
+      // A single worker shares no request, so waiting would only leave its slots empty.
+      const count = attempt.hasPeers ? reports.length : 0;
+      const answer = this.#listener.ticks.track(count, this.#gateways.send(attempt));
+      const { results } = (await answer) as Schemas['ReportsResponse'];
       for (const [index, { fence, run }] of reports.entries()) {
         const { code, detail, retryable, turn } = results[index] as (typeof results)[number];
         if (code === 'OK' && detail) this.#listener.warn(`step failed: run=${run}: ${detail}`);

@@ -39,8 +39,8 @@ export class Workers {
   readonly #listeners = new Map<number, Listener>();
   readonly #exchange: Exchange<ToServices, FromService>;
   readonly #stop: () => Promise<unknown> | void;
-  /** The workers that have received a message, and have yet to advance. */
-  readonly #due = new Set<Listener>();
+  /** The workers that have received a message and have yet to advance, and whether they got steps. */
+  readonly #due = new Map<number, boolean>();
   #lastId = 0;
 
   /** `stop` is called when the last worker has closed its link. */
@@ -66,8 +66,7 @@ export class Workers {
       send: (message) => exchange.send(id, message),
       end: (fence, given) => {
         const ending = encoded(given);
-        const message = { kind: 'ended', fence, ending, arePeersDue: this.#due.size > 0 } as const;
-        exchange.queue(id, message, [ending.members, ending.turn]);
+        exchange.queue(id, { kind: 'ended', fence, ending }, [ending.members, ending.turn]);
       },
       receiveNext: () => exchange.receiveNext(),
       close: async () => {
@@ -87,15 +86,20 @@ export class Workers {
       const listener = this.#listeners.get(id);
       if (!listener) continue;
       listener.receive(message);
-      if (this.#due.has(listener)) continue;
 
       // Between two immediates, finished steps report. The next worker's handler may block the loop.
-      this.#due.add(listener);
-      setImmediate(() => {
-        this.#due.delete(listener);
-        listener.advance();
-      });
+      if (!this.#due.has(id)) setImmediate(() => this.#advance(id, listener));
+      const hasSteps = message.kind === 'polled' && message.response !== undefined;
+      this.#due.set(id, hasSteps || this.#due.get(id) === true);
     }
+  }
+
+  #advance(id: number, listener: Listener): void {
+    // From a microtask, the message leaves together with the reports of steps that do not wait.
+    const confirm = (): void => this.#exchange.queue(id, { kind: 'started' });
+    if (this.#due.get(id)) void Promise.resolve().then(confirm);
+    this.#due.delete(id);
+    listener.advance();
   }
 }
 
