@@ -2,16 +2,19 @@
 
 import datetime
 import decimal
+import enum
+import json
 import math
+import uuid
 import zoneinfo
 from dataclasses import dataclass, field
-from typing import Annotated, Any
+from typing import Annotated, Any, Literal
 
 import pydantic
 import pytest
 
 from pawl._declared import delivery
-from pawl._values import convert, to_json
+from pawl._values import convert, models, to_json
 from pawl._values.differences import Origin
 from pawl._values.encoding import CutText
 from pawl._values.renames import renames
@@ -155,3 +158,47 @@ def test_a_renamed_field_is_found_in_any_item():
     recorded = {"lines": [{"price": "1"}, {"price": "1", "notes": "fragile"}]}
     origin = Origin(convert(recorded, Parcel, "value"), Parcel)
     assert [each.lost for each in renames(None, recorded, origin)] == [("notes",)]
+
+
+class Level(enum.IntEnum):
+    LOW = 1
+
+
+type Amount = decimal.Decimal | None
+JSON_VALUES = [
+    None, True, 0, 1, 2**63, -0.0, 1.0, 1.5, 1e-7, 1e16, "", "1", "1.50", "nan", "yes", "P1D",
+    "2030-01-31", "2030-01-31T10:00:00Z", str(uuid.UUID(int=1)), [], [1], {}, {"price": 1e16},
+]
+
+
+def outcome(read, *arguments):
+    try:
+        return repr(read(*arguments))
+    except ValueError as error:
+        return str(error)
+
+
+@pytest.mark.parametrize("kind", [
+    str, int, float, bool, bytes, decimal.Decimal, uuid.UUID, datetime.date, datetime.datetime,
+    datetime.timedelta, Level, Literal["1", 1], Amount, Line,
+], ids=str)
+@pytest.mark.parametrize("settings", [{}, {"strict": True}, {"validate_by_name": True}], ids=str)
+def test_a_model_reads_parsed_data_as_it_reads_json(kind, settings):
+    model = pydantic.create_model("Holder", __config__=settings,
+                                  items=(list[kind], pydantic.Field([], alias="all")),
+                                  named=(dict[str, kind | None], {}))
+    for value in JSON_VALUES:
+        for data in ({"all": [value]}, {"items": [value]}, {"named": {"a": value}}, {"all": value}):
+            expected = outcome(model.model_validate_json, json.dumps(data))
+            assert outcome(convert, data, model, "value") == expected
+
+
+def test_an_ordinary_model_is_read_without_writing_its_json_again(monkeypatch):
+    class Cart(pydantic.BaseModel):
+        lines: list[Line]
+        tags: list[str]
+
+    monkeypatch.delattr(models, "write_data")
+    data = {"lines": [{"price": "1.50"}], "tags": ["a"]}
+    cart = convert(data, Cart, "value")
+    assert cart == Cart(lines=[Line(price="1.50")], tags=["a"]) and cart.tags is not data["tags"]

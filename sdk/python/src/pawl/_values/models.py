@@ -1,13 +1,22 @@
 """Lets Pydantic read what Pydantic wrote."""
 
+import contextlib
+import datetime
+import decimal
 import functools
 import importlib
 import types
 import typing
+from itertools import chain
 from typing import Any
 
 from pawl._values.encoding import write_data
-from pawl._values.records import aliased, fields, hints, is_model, parts
+from pawl._values.records import aliased, fields, hints, is_model, is_record, parts
+from pawl._values.traits import is_closed, per_type
+
+# Pydantic reads these differently from Python data: a float keeps its notation, as in 1E+16, and
+# true is a duration.
+_READ_DIFFERENTLY = {decimal.Decimal: float, datetime.timedelta: bool}
 
 
 @functools.lru_cache(maxsize=1024)
@@ -56,7 +65,46 @@ def _renamed(value: Any, target: Any) -> Any:
     return value
 
 
+@per_type
+def _reads_parsed_data(model: Any) -> bool:
+    """Whether a model can be large, and has no rule that tells JSON from Python data."""
+    kinds = [typing.get_origin(part) or part for part in parts(model)]
+    return is_closed(model) and (list in kinds or dict in kinds) and all(
+        is_model(kind) and not kind.model_config.get("strict") for kind in filter(is_record, kinds))
+
+
+@per_type
+def _may_be_read_differently(target: Any) -> bool:
+    return any(part in _READ_DIFFERENTLY for part in parts(target))
+
+
+def _is_read_differently(column: list[Any], target: Any) -> bool:
+    """Examine the values of one place in a closed type."""
+    if not (column and _may_be_read_differently(target)):
+        return False
+    if target in _READ_DIFFERENTLY:
+        return _READ_DIFFERENTLY[target] in set(map(type, column))
+    if inner := aliased(target):
+        return _is_read_differently(column, inner)
+
+    kind, arguments = typing.get_origin(target), typing.get_args(target)
+    if kind is types.UnionType:
+        return any(_is_read_differently(column, each) for each in arguments)
+    containers = [part for part in column if type(part) is (kind or dict)]
+    if kind:
+        items = chain.from_iterable(containers if kind is list else map(dict.values, containers))
+        return _is_read_differently(list(items), arguments[-1])
+    return any(_is_read_differently([part.get(key) for part in containers], hint)
+               for field in fields(target)
+               if _may_be_read_differently(hint := hints(target)[field.name])
+               for key in {field.name, field.read_key})
+
+
 def to_model(value: Any, model: Any) -> Any:
+    if _reads_parsed_data(model) and not _is_read_differently([value], model):
+        with contextlib.suppress(ValueError):  # JSON may still fit, and decides the message.
+            return model.__pydantic_validator__.validate_python(value)
+
     readable = _renamed(value, model) if _needs_renaming(model) else value
     return model.model_validate_json(write_data(readable))
 

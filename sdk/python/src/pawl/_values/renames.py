@@ -199,7 +199,7 @@ def _may_have_extras(recorded: Any, target: Any) -> bool:
     if type(recorded) is list and typing.get_origin(target) is list:
         [item] = map(bare, typing.get_args(target) or [Any])
         if is_plain_record(item) and not _known_keys(item)[1]:
-            return not all(map(_known_keys(item)[0].issuperset, filter(None, recorded)))
+            return not _known_keys(item)[0] >= set().union(*filter(None, recorded))
         return any(_may_have_extras(each, item) for each in recorded)
     return isinstance(recorded, dict | list)
 
