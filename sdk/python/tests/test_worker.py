@@ -67,6 +67,25 @@ def test_typed_input_and_output(client, deploy):
     assert problem["detail"] == "input.terms[0] must be int, not '1'"
 
 
+@pytest.mark.parametrize(("cause", "level", "has_traceback"), [
+    (None, "WARNING", False), (OSError("reset"), "WARNING", True), (None, "DEBUG", True),
+])
+def test_a_step_error_is_logged_with_a_traceback_only_if_that_helps(
+    client, deploy, caplog, cause, level, has_traceback
+):
+    worker = Worker()
+
+    @worker.step("charge")
+    def charge(step):
+        raise StepError("declined", status=402) from cause
+
+    deploy("charge")
+    with caplog.at_level(level, "pawl"), worker:
+        problem_of(client.start("charge"))
+    assert "failed in attempt 1" in caplog.text and "declined" in caplog.text
+    assert ("Traceback" in caplog.text) == has_traceback
+
+
 def test_each_bad_result_fails_only_its_own_step(client, deploy):
     nested = []
     for _ in range(200):

@@ -81,15 +81,24 @@ def completed(job: Job, handler: Handler, output: Any) -> bytes:
         return invalid_result(job, str(error))
 
 
+def _log_failure(step: Step[Any], error: BaseException) -> None:
+    message = "step %s of workflow %r failed in attempt %d"
+    values = step.type, step.workflow_id, step.attempt
+    if not isinstance(error, StepError):
+        log.error(message, *values, exc_info=error)
+    elif error.__cause__ or error.__context__ or log.isEnabledFor(logging.DEBUG):
+        log.warning(message, *values, exc_info=error)
+    else:  # The failure is deliberate, and its traceback would cost several times the whole step.
+        log.warning(message + ": %s", *values, error.detail or error.title or error.type)
+
+
 def failed(job: Job, error: BaseException) -> bytes | None:
     step = job.step
     job.proves_effect = isinstance(error, StepError) and error.effect in ("none", "done")
     if step.cancelled and not (job.is_revoked and job.proves_effect):
         return None
 
-    level = logging.WARNING if isinstance(error, StepError) else logging.ERROR
-    log.log(level, "step %s of workflow %r failed in attempt %d", step.type, step.workflow_id,
-            step.attempt, exc_info=error)
+    _log_failure(step, error)
     try:
         return job.encode_report("failed", error=problem(error))
     except Exception as cause:
