@@ -379,6 +379,13 @@ static const struct field run_slot_fields[] = {
 };
 static const struct schema schema_run_slot = SCHEMA("run-slot", struct run_slot, run_slot_fields);
 
+static const struct field starter_id_fields[] = {
+    FIELD(struct starter_id, name, 1, FIELD_STRING),
+    FIELD(struct starter_id, subject, 2, FIELD_BINARY),
+};
+static const struct schema schema_starter_id =
+    SCHEMA("starter-id", struct starter_id, starter_id_fields);
+
 static const struct field run_row_fields[] = {
     FIELD(struct run_row, status, 1, FIELD_U8),
     FIELD(struct run_row, result, 2, FIELD_U32),
@@ -468,6 +475,8 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, backlog, 122, FIELD_MESSAGE, .is_list = true, .schema = &schema_backlog),
     FIELD(struct run_row, member_bytes, 123, FIELD_U64),
     FIELD(struct run_row, warned, 124, FIELD_BINARY),
+    FIELD(struct run_row, co_starters, 125, FIELD_MESSAGE, .is_list = true,
+          .schema = &schema_starter_id),
 };
 _Static_assert(sizeof run_row_fields / sizeof run_row_fields[0] <= SCHEMA_FIELDS_MAX,
                "the codec cannot decode so many fields; group some in a message");
@@ -645,6 +654,8 @@ static const struct field errand_fields[] = {
     FIELD(struct errand, is_stopping, 40, FIELD_BOOL),
     FIELD(struct errand, task, 47, FIELD_STRING),
     FIELD(struct errand, kept_run, 60, FIELD_ID),
+    FIELD(struct errand, co_starters, 61, FIELD_MESSAGE, .is_list = true,
+          .schema = &schema_starter_id),
 };
 static const struct schema schema_errand = SCHEMA("errand", struct errand, errand_fields);
 
@@ -719,6 +730,10 @@ static const struct field schedule_row_fields[] = {
     FIELD(struct schedule_row, settings, 22, FIELD_VALUE),
     FIELD(struct schedule_row, deferred_us, 23, FIELD_U64),
     FIELD(struct schedule_row, late_run, 24, FIELD_ID),
+    FIELD(struct schedule_row, author.name, 25, FIELD_STRING),
+    FIELD(struct schedule_row, author.subject, 26, FIELD_BINARY),
+    FIELD(struct schedule_row, filled_by.name, 27, FIELD_STRING),
+    FIELD(struct schedule_row, filled_by.subject, 28, FIELD_BINARY),
 };
 const struct schema schema_schedule_row =
     SCHEMA("schedule-row", struct schedule_row, schedule_row_fields);

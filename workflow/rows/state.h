@@ -499,6 +499,7 @@ struct run_row {
     struct id128 request;     /* that started it */
     struct bytes started_by;  /* name of a credential; empty: none, or an earlier release */
     struct bytes starter_subject;    /* of that credential, if it was issued; see starter.h */
+    struct list co_starters;         /* struct starter_id; likewise */
     struct bytes submission;         /* empty unless it is a request; see run/forms/submission.h */
     struct bytes request_outcome;    /* of a completed request, as a text; may be empty */
     struct bytes baggage;            /* W3C baggage of its start; it is payload */
@@ -729,6 +730,7 @@ struct errand {
     struct bytes value;           /* START: the input; REPORT: the output, the error, or why */
     struct bytes started_by;      /* START: as in the run that sends it */
     struct bytes starter_subject; /* likewise */
+    struct list co_starters;      /* likewise */
     struct bytes baggage;         /* likewise */
     struct bytes workflow_id;     /* likewise */
     struct bytes child_id;        /* START: the workflow ID that its parent has chosen, if any */
@@ -818,9 +820,11 @@ struct schedule_row {
     uint64_t served_sum;    /* of the timetable that `served` refers to */
     /* Of the running backfill; `fill_from_us` is 0 if an earlier release has written the row. */
     uint64_t fill_from_us, fill_total, fill_done;
-    struct bytes settings; /* of a schedule with a key, as they were set; otherwise empty */
-    uint64_t deferred_us;  /* the time whose start waits for a quota; 0: none does */
-    struct id128 late_run; /* the newest time's run, if it started so late that it was held */
+    struct bytes settings;       /* of a schedule with a key, as they were set; otherwise empty */
+    uint64_t deferred_us;        /* the time whose start waits for a quota; 0: none does */
+    struct id128 late_run;       /* the newest time's run, if it started so late that it was held */
+    struct starter_id author;    /* of `settings` */
+    struct starter_id filled_by; /* has asked for the running backfill */
 };
 
 struct handout_row {

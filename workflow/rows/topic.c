@@ -7,6 +7,8 @@
 
 static const struct field event_row_fields[] = {
     FIELD(struct event_row, event, 1, FIELD_BINARY),
+    FIELD(struct event_row, publisher.name, 2, FIELD_STRING),
+    FIELD(struct event_row, publisher.subject, 3, FIELD_BINARY),
 };
 const struct schema schema_event_row = SCHEMA("event-row", struct event_row, event_row_fields);
 
@@ -95,6 +97,8 @@ static const struct field pending_event_fields[] = {
     FIELD(struct pending_event, digest, 11, FIELD_ID),
     FIELD(struct pending_event, wants_reply, 12, FIELD_BOOL),
     FIELD(struct pending_event, is_used, 13, FIELD_BOOL),
+    FIELD(struct pending_event, sender.name, 14, FIELD_STRING),
+    FIELD(struct pending_event, sender.subject, 15, FIELD_BINARY),
 };
 const struct schema schema_pending_event =
     SCHEMA("pending-event", struct pending_event, pending_event_fields);

@@ -37,9 +37,16 @@ static inline struct topic topic_at(struct bytes topics, size_t at)
     return (struct topic){be64_get(topics.data + at), be64_get(topics.data + at + 8)};
 }
 
+/* A user or program that starts a run, or may do so later (run/eval/starter.h). */
+struct starter_id {
+    struct bytes name;    /* of its credential; empty: it is not known */
+    struct bytes subject; /* of that credential, if it was issued */
+};
+
 /* An event that is kept, as it was published. */
 struct event_row {
     struct bytes event;
+    struct starter_id publisher; /* of an `emit`: the starter of its run */
 };
 
 /* How many are kept in a namespace, beside them. */
@@ -116,11 +123,12 @@ enum signal_mode {
 struct pending_event {
     uint32_t value;
     struct event_number number;
-    uint8_t mode;        /* enum signal_mode */
-    struct id128 digest; /* of a signal with start: run/events/signal_ids.h */
-    uint64_t at_us;      /* when it arrived, in the run of a function; else 0 */
-    bool wants_reply;    /* of a signal with start: its sender waits for a reply */
-    bool is_used;        /* of a published event: an earlier run has taken it */
+    uint8_t mode;             /* enum signal_mode */
+    struct id128 digest;      /* of a signal with start: run/events/signal_ids.h */
+    uint64_t at_us;           /* when it arrived, in the run of a function; else 0 */
+    bool wants_reply;         /* of a signal with start: its sender waits for a reply */
+    bool is_used;             /* of a published event: an earlier run has taken it */
+    struct starter_id sender; /* of a signal with start */
 };
 
 /* The first byte of a SIGNAL_REQUEST's row in TABLE_TAKEN. The row of another event is empty. */

@@ -113,11 +113,9 @@ static enum pawl_error event_send(struct decide *decide, struct run *run, const 
     if (run->reliving != NULL) /* it was published then */
         return PAWL_OK;
     TRY(wf_duration(decide, run, place, &spec->keep, &keep_us));
-    const struct publication publication = {run->row.namespace_name,
-                                            event,
-                                            keep_us < keep_us_max ? keep_us : keep_us_max,
-                                            PUBLISHER_TASK,
-                                            {{0}}};
+    const struct publication publication = {
+        run->row.namespace_name, event, keep_us < keep_us_max ? keep_us : keep_us_max,
+        PUBLISHER_TASK,          {{0}}, {run->row.started_by, run->row.starter_subject}};
     const enum pawl_error error = wf_event_publish(decide, &publication, &is_known, &diag);
     return error == PAWL_E_QUOTA || error == PAWL_E_LIMIT
                ? wf_fault(decide, PROBLEM_COMMUNICATION, "%s", diag.text)

@@ -39,7 +39,7 @@ def case_children_and_forks_keep_the_starter(test):
     assert [starter(name) for name in ('who', 'top', 'copy')] == ['ada'] * 3
     assert ask('bob', 'wf history who')['events'][0]['actor'] == 'ada'
     ask('bob', 'schedule trigger yearly')
-    assert starter(ask('bob', 'wf ls definition=yearly')['workflows'][0]['workflowId']) is None
+    assert starter(ask('bob', 'wf ls definition=yearly')['workflows'][0]['workflowId']) == 'bob'
 
     # Every kind of client is recorded, even if the definition does not read its name yet.
     test.pawl_ok('auth', 'create', 'till', '--can', 'start', '--kind', 'service', '--out',
@@ -61,4 +61,4 @@ def case_children_and_forks_keep_the_starter(test):
 
     _deploy(test, 'daily', _run('middle'), schedule={'cron': '0 6 1 1 *'})
     ask('bob', 'schedule trigger daily')
-    assert starter(ask('bob', 'wf ls definition=daily')['workflows'][0]['workflowId']) is None
+    assert starter(ask('bob', 'wf ls definition=daily')['workflows'][0]['workflowId']) == 'bob'

@@ -458,6 +458,172 @@ static void test_except_recognises_a_person_who_was_signed_in_when_the_task_open
     assert_excluded(person("sso:new", 'a'));
 }
 
+/* ---- indirect starts ---- */
+
+#define APPROVAL         "do: [ " EXCEPT("${ $workflow.startedBy }") " ]\n"
+#define HOURLY           "schedule: { every: PT1H }\n"
+#define ON(consumption)  "schedule: { on: { " consumption " } }\n"
+#define ASKING(settings) DRIVER_HEAD("ask", "1.0.0", "") settings APPROVAL
+
+static constexpr uint64_t HOUR_MS = 3600 * 1000;
+
+static struct credential_row *operator_named(const char *name)
+{
+    struct credential_row *row = person(name, name[0]);
+    row->rights = caller(name, "admin", NULL)->rights;
+    return row;
+}
+
+/* Each letter stands for an operator, who is also excluded under another name. */
+static void assert_all_excluded(const char *letters)
+{
+    driver_advance_ms(1);
+    for (const char *letter = letters; *letter != '\0'; letter++) {
+        const char name[] = {*letter, '\0'};
+        assert_int_equal(act(caller(name, "work", "finance"), task_of(""), TASK_COMPLETE),
+                         PAWL_E_FORBIDDEN);
+        assert_int_equal(act(person("renamed", *letter), task_of(""), TASK_COMPLETE),
+                         PAWL_E_FORBIDDEN);
+    }
+    assert_int_equal(act(operator_named("x"), task_of(""), TASK_COMPLETE), PAWL_OK);
+    driver_advance_ms(1);
+}
+
+static void schedule_as(const char *name, const char *schedule, struct msg_schedule asked)
+{
+    asked.namespace_name = space;
+    asked.definition = bytes_string(schedule);
+    const struct command command = {.kind = CMD_SCHEDULE, .verb = VERB_CONTROL, .schedule = asked};
+    assert_int_equal(decide_as(operator_named(name), command), PAWL_OK);
+}
+
+static void publish_as(const char *name, const char *event, struct msg_publish publish)
+{
+    publish.namespace_name = space;
+    publish.event = json_value(event);
+    const struct command command = {.kind = CMD_PUBLISH, .verb = VERB_START, .publish = publish};
+    assert_int_equal(decide_as(operator_named(name), command), PAWL_OK);
+    driver_advance_ms(1);
+}
+
+static void fork_as(const char *name, const char *id, const char *task, const char *new_id)
+{
+    struct command fork = {.kind = CMD_CONTROL,
+                           .verb = VERB_CONTROL,
+                           .control = {.namespace_name = space,
+                                       .workflow_id = bytes_string(id),
+                                       .act = CONTROL_FORK,
+                                       .task = bytes_string(task),
+                                       .new_id = bytes_string(new_id)}};
+    world_past(&driven, &fork);
+    assert_int_equal(decide_as(operator_named(name), fork), PAWL_OK);
+}
+
+static void test_a_trigger_and_a_backfill_exclude_their_user(void **)
+{
+    driver_deploy(DRIVER_HEAD("ask", "1.0.0", "") HOURLY
+                  "do: [ ask: { call: pawl.human, with: { title: t, groups: [ finance ], "
+                  "except: '${ [$workflow.startedBy | values] }' } } ]");
+    schedule_as("a", "ask", (struct msg_schedule){.act = SCHEDULE_TRIGGER});
+    assert_all_excluded("a");
+
+    schedule_as("b", "ask", (struct msg_schedule){.act = SCHEDULE_PAUSE});
+    driver_advance_ms(HOUR_MS);
+    schedule_as("b", "ask", (struct msg_schedule){.act = SCHEDULE_RESUME});
+    schedule_as("b", "ask",
+                (struct msg_schedule){.act = SCHEDULE_BACKFILL,
+                                      .from_us = driven.now_us - HOUR_MS * 1000,
+                                      .until_us = driven.now_us});
+    assert_all_excluded("b");
+
+    driver_advance_ms(HOUR_MS); /* no user has caused this run */
+    assert_int_equal(act(operator_named("b"), task_of(""), TASK_COMPLETE), PAWL_OK);
+}
+
+static void test_a_schedule_with_a_key_excludes_its_author(void **)
+{
+    const struct msg_schedule set = {
+        .act = SCHEDULE_SET, .settings = json_value("{\"everyMs\": 3600000, \"input\": 1}")};
+    driver_deploy(ASKING(""));
+    schedule_as("a", "ask:mine", set);
+    schedule_as("x", "ask:mine", set); /* which changes nothing */
+    driver_advance_ms(HOUR_MS);
+    assert_all_excluded("a");
+
+    schedule_as("b", "ask:mine", (struct msg_schedule){.act = SCHEDULE_TRIGGER});
+    assert_all_excluded("ab");
+
+    schedule_as(
+        "c", "ask:mine",
+        (struct msg_schedule){.act = SCHEDULE_SET,
+                              .settings = json_value("{\"everyMs\": 3600000, \"input\": 2}")});
+    driver_advance_ms(HOUR_MS);
+    assert_all_excluded("c");
+}
+
+static void test_events_exclude_their_publishers(void **)
+{
+    driver_deploy(ASKING(ON("all: [ with: { type: claim }, with: { type: receipt } ]")));
+    driver_deploy(DRIVER_HEAD("claiming", "1.0.0",
+                              "") "do: [ tell: { emit: { event: { with: { "
+                                  "type: claim, source: 'https://example.com' } } } } ]");
+    publish_as("a", "{\"type\": \"claim\"}", (struct msg_publish){});
+    publish_as("b", "{\"type\": \"receipt\"}", (struct msg_publish){});
+    assert_all_excluded("ab");
+
+    start_as(operator_named("c"), "claiming");
+    publish_as("b", "{\"type\": \"receipt\"}", (struct msg_publish){});
+    assert_all_excluded("bc");
+}
+
+static void test_a_forwarded_signal_excludes_its_sender(void **)
+{
+    const struct msg_publish plain = {.is_for_run = true, .workflow_id = BYTES_LITERAL("w")};
+    struct msg_publish starting = plain;
+    starting.definition = BYTES_LITERAL("ask");
+    driver_deploy(
+        DRIVER_HEAD("ask", "1.0.0",
+                    "") "do: [ hear: { listen: { to: { one: { with: { "
+                        "type: claim } } } }, metadata: { pawl: { signalsOnly: true } } }, " EXCEPT(
+                            "${ $workflow.startedBy }") " ]");
+
+    publish_as("a", "{\"type\": \"claim\"}", starting);
+    publish_as("b", "{\"type\": \"claim\"}", starting);
+    publish_as("c", "{\"type\": \"claim\"}", starting);
+    assert_all_excluded("a");
+    assert_all_excluded("b");
+    assert_string_equal(driver_history("w", ".events[0].by"), "\"c\"");
+
+    for (int i = 0; i < ARRIVALS_MAX; i++) /* so that the next one waits in the backlog */
+        publish_as("x", "{\"type\": \"claim\"}", plain);
+    publish_as("d", "{\"type\": \"claim\"}", starting);
+    assert_all_excluded("c");
+    assert_all_excluded("d");
+}
+
+static void test_a_fork_also_excludes_the_users_who_have_forked(void **)
+{
+    driver_deploy(ASKING(""));
+    driver_deploy(DRIVER_HEAD("own", "1.0.0", "") "do: [ " EXCEPT("eve") " ]");
+    driver_deploy(DRIVER_HEAD("parent", "1.0.0", "") "do: [ child: { run: { workflow: { namespace: "
+                                                     "test, name: ask, version: '1.0.0' } } } ]");
+    for (const char *const *task = (const char *const[]){"ask", "child", NULL}; *task != NULL;
+         task++) {
+        start_as(operator_named("a"), **task == 'a' ? "ask" : "parent");
+        assert_all_excluded("a");
+        fork_as("b", "w", *task, "w");
+        assert_all_excluded("ab");
+        fork_as("c", "w", *task, "w");
+        assert_all_excluded("abc");
+        assert_string_equal(driver_history("w", ".events[0].by"), "\"a\"");
+    }
+
+    start_as(operator_named("a"), "own");
+    assert_int_equal(act(operator_named("a"), task_of(""), TASK_COMPLETE), PAWL_OK);
+    fork_as("b", "w", "ask", "w");
+    assert_int_equal(act(operator_named("b"), task_of(""), TASK_COMPLETE), PAWL_OK);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -476,6 +642,11 @@ int main(void)
         TEST(test_except_ignores_letter_case),
         TEST(test_except_recognises_a_renamed_starter),
         TEST(test_except_recognises_a_person_who_was_signed_in_when_the_task_opened),
+        TEST(test_a_trigger_and_a_backfill_exclude_their_user),
+        TEST(test_a_schedule_with_a_key_excludes_its_author),
+        TEST(test_events_exclude_their_publishers),
+        TEST(test_a_forwarded_signal_excludes_its_sender),
+        TEST(test_a_fork_also_excludes_the_users_who_have_forked),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -8,6 +8,8 @@ static const struct field waiting_signal_fields[] = {
     FIELD(struct waiting_signal, by, 5, FIELD_STRING),
     FIELD(struct waiting_signal, session, 6, FIELD_ID),
     FIELD(struct waiting_signal, digest, 7, FIELD_ID),
+    FIELD(struct waiting_signal, sender.name, 8, FIELD_STRING),
+    FIELD(struct waiting_signal, sender.subject, 9, FIELD_BINARY),
 };
 const struct schema schema_waiting_signal =
     SCHEMA("waiting-signal", struct waiting_signal, waiting_signal_fields);

@@ -18,7 +18,8 @@ struct waiting_signal {
     uint64_t index, at_us; /* of the log entry that has brought it */
     struct bytes event, by;
     struct id128 session;
-    struct id128 digest; /* of its ID (run/events/signal_ids.h); none: it has no such row */
+    struct id128 digest;      /* of its ID (run/events/signal_ids.h); none: it has no such row */
+    struct starter_id sender; /* of a signal with start */
 };
 
 extern const struct schema schema_waiting_signal;

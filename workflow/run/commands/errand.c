@@ -258,8 +258,8 @@ static enum pawl_error start_take(struct decide *decide, const struct errand *er
         .kind = CMD_START,
         .request = errand->child,
         .parent = parent,
-        .started_by =
-            &(struct run_starter){errand->started_by, errand->starter_subject, errand->workflow_id},
+        .started_by = &(struct run_starter){errand->started_by, errand->starter_subject,
+                                            errand->workflow_id, errand->co_starters},
         .start = {.namespace_name = child.namespace_name,
                   .definition = child.name,
                   .version = child.version,

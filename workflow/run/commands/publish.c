@@ -8,6 +8,7 @@
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/request.h"
+#include "workflow/run/eval/starter.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/publication.h"
 #include "workflow/run/events/reply.h"
@@ -194,6 +195,7 @@ enum pawl_error wf_publish(struct decide *decide)
                                             .event = event,
                                             .ttl_us = keep_ms * 1000,
                                             .publisher = PUBLISHER_CLIENT,
+                                            .starter = wf_client_id(decide),
                                             .request = is_brief ? decide->command->request
                                                                 : (struct id128){{0}}};
     const enum pawl_error error =

@@ -31,6 +31,7 @@
 #include "workflow/run/decision/timer_rows.h"
 #include "workflow/run/eval/cache.h"
 #include "workflow/run/eval/evaluate.h"
+#include "workflow/run/eval/starter.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/schedule_events.h"
 #include "workflow/run/events/topics.h"
@@ -218,6 +219,7 @@ struct beginning {
     struct bytes workflow_id, input;
     uint64_t event_index;
     enum occasion occasion;
+    struct run_starter starter;
 };
 
 /* Makes `run` the newest run. With `overlap: skip`, older open runs keep blocking the schedule. */
@@ -240,6 +242,7 @@ static enum pawl_error run_begin(struct decide *decide, struct plan *plan,
     const struct command start = {.kind = CMD_START,
                                   .request = wf_schedule_request(plan->row.id, beginning->cause),
                                   .is_scheduled = true,
+                                  .started_by = &beginning->starter,
                                   .is_late = beginning->occasion == WHEN_LATE,
                                   .event_index = beginning->event_index,
                                   .start = {.namespace_name = plan->place.namespace_name,
@@ -263,6 +266,18 @@ static enum pawl_error run_begin(struct decide *decide, struct plan *plan,
     return newest_set(decide, plan, run);
 }
 
+static struct run_starter starter_of(const struct decide *decide, const struct plan *plan,
+                                     enum occasion occasion)
+{
+    struct run_starter starter = {};
+    if (occasion == WHEN_TRIGGERED)
+        wf_starter_add(decide, &starter, wf_client_id(decide));
+    if (occasion == WHEN_BACKFILLED)
+        wf_starter_add(decide, &starter, plan->row.filled_by);
+    wf_starter_add(decide, &starter, plan->row.author);
+    return starter;
+}
+
 /* Called after the moment that it is for. */
 static enum pawl_error run_begin_at(struct decide *decide, struct plan *plan, uint64_t at_us,
                                     enum occasion occasion, enum pawl_error *refusal_out)
@@ -276,7 +291,8 @@ static enum pawl_error run_begin_at(struct decide *decide, struct plan *plan, ui
                                             wf_text(decide, "%.*s@%s", (int)plan->place.name.size,
                                                     (const char *)plan->place.name.data, at),
                                         .input = plan->schedule->input,
-                                        .occasion = occasion};
+                                        .occasion = occasion,
+                                        .starter = starter_of(decide, plan, occasion)};
     return run_begin(decide, plan, &beginning, refusal_out);
 }
 
@@ -466,7 +482,7 @@ static enum pawl_error deferred_take(struct decide *decide, struct plan *plan)
 /* Called after its event. Somebody else may run under that name, or it may be too long for one:
  * then the request serves as name. */
 static enum pawl_error run_begin_with(struct decide *decide, struct plan *plan,
-                                      const struct heard *heard, struct bytes input,
+                                      const struct heard *heard, const struct gathering *gathering,
                                       enum pawl_error *refusal_out)
 {
     const struct id128 owner = wf_event_owner(heard->number, 0);
@@ -476,7 +492,8 @@ static enum pawl_error run_begin_with(struct decide *decide, struct plan *plan,
                                       wf_text(decide, "%.*s@%.*s", (int)plan->place.name.size,
                                               (const char *)plan->place.name.data, (int)id.size,
                                               (const char *)id.data),
-                                  .input = input,
+                                  .input = gathering->input,
+                                  .starter = gathering->starter,
                                   .event_index = heard->number.index};
     if (!workflow_id_is_valid(beginning.workflow_id, decide->context->level))
         beginning.workflow_id = bytes_of(NULL, 0);
@@ -499,7 +516,7 @@ static enum pawl_error event_take(struct decide *decide, struct plan *plan,
     if (plan->schedule->skips)
         TRY(wf_schedule_is_running(decide, &plan->row, &is_open));
     if (!plan->row.is_paused && !is_open)
-        TRY(run_begin_with(decide, plan, heard, gathering->input, &refusal));
+        TRY(run_begin_with(decide, plan, heard, gathering, &refusal));
     if (refusal == PAWL_E_QUOTA)
         TRY(wf_schedule_gathering_end(decide, plan->place.namespace_name, gathering));
     if (decide->context->now_us < gathering->until_us)
@@ -551,6 +568,7 @@ static void fill_end(struct schedule_row *row)
 {
     row->filled_us = row->fill_until_us = row->fill_from_us = row->fill_total = row->fill_done = 0;
     row->is_fill_blocked = false;
+    row->filled_by = (struct starter_id){};
 }
 
 /* Returns the number of times that the backfill has yet to reach and that no span covers. */
@@ -644,6 +662,7 @@ static enum pawl_error fill_begin(struct decide *decide, struct plan *plan)
     plan->row.fill_until_us = asked->until_us;
     plan->row.fill_from_us = plan->row.filled_us + 1;
     plan->row.fill_total = fill_count(plan);
+    plan->row.filled_by = wf_starter_to_keep(decide, wf_client_id(decide));
     return wf_schedule_fill_arm(decide, &plan->place, &plan->row, decide->context->now_us + 1);
 }
 
@@ -735,7 +754,10 @@ static enum pawl_error settings_set(struct decide *decide, struct plan *plan)
     const struct schedule *before = plan->schedule;
     TRY(set_check(decide, &plan->place));
 
-    plan->row.settings = settings.size > 0 ? settings : value_empty_map;
+    const struct bytes stored = settings.size > 0 ? settings : value_empty_map;
+    if (plan->row.author.name.size == 0 || !bytes_equal(stored, plan->row.settings))
+        plan->row.author = wf_starter_to_keep(decide, wf_client_id(decide));
+    plan->row.settings = stored;
     plan->row.zone = bytes_of(NULL, 0); /* or an unknown zone would get the previous rule */
     TRY(settings_apply(decide, plan));
     TRY(wf_quota_payload(decide, plan->place.namespace_name, "the input", plan->schedule->input));

@@ -7,6 +7,7 @@
 #include "workflow/run/control/control.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/permit.h"
+#include "workflow/run/eval/starter.h"
 #include "workflow/run/events/backlog.h"
 #include "workflow/run/events/reply.h"
 #include "workflow/run/events/signal_ids.h"
@@ -45,6 +46,11 @@ static bool is_urgent(const struct decide *decide)
            (command->publish.wants_reply || command->publish.visit.size > 0);
 }
 
+static struct starter_id sender_of(const struct decide *decide)
+{
+    return wf_starter_to_keep(decide, wf_client_id(decide));
+}
+
 /* A signal that `is_starting` starts another run if this one leaves it unconsumed. */
 static enum pawl_error signal_receive(struct decide *decide, struct run *run, struct bytes event,
                                       const struct journal_event *sent, bool is_starting,
@@ -60,7 +66,7 @@ static enum pawl_error signal_receive(struct decide *decide, struct run *run, st
 
     TRY(wf_event_receive_unbounded(decide, run, event, sent, is_known_out));
     if (is_starting)
-        wf_signal_mark(run, event, SIGNAL_STARTING);
+        wf_signal_mark(run, event, SIGNAL_STARTING, sender_of(decide));
     return PAWL_OK;
 }
 
@@ -226,7 +232,7 @@ static enum pawl_error new_run_signal(struct decide *decide, struct bytes event,
     if (!id128_is_none(failed))
         TRY(wf_initial_signals_inherit(decide, failed, run));
     TRY(room_check(decide, run, event));
-    TRY(wf_initial_signal_give(decide, run, event, sent));
+    TRY(wf_initial_signal_give(decide, run, event, sent, sender_of(decide)));
     TRY(wf_signal_id_keep(decide, run, event));
     TRY(wf_advance(decide, run));
     if (wf_has_fault(run))
@@ -327,7 +333,7 @@ static enum pawl_error signal_pass(struct decide *decide, const struct successio
                                    size_t index, struct run *run)
 {
     const struct pending_event *before = &succession->arrivals[index];
-    TRY(wf_initial_signal_give(decide, run, succession->signals[index], NULL));
+    TRY(wf_initial_signal_give(decide, run, succession->signals[index], NULL, before->sender));
     wf_backlog_keep_order(decide, succession->backlog, before->number, run);
 
     struct pending_event *arrivals = run->row.arrivals.elements;
@@ -357,14 +363,30 @@ static enum pawl_error successor_start(struct decide *decide)
     return wf_run_finish(decide, &run);
 }
 
+/* The oldest signal would have started the run if it had come a little later. The client whose
+ * request has ended the last run is no starter, and a continuation inherits its own. */
+static enum pawl_error successor_starter_find(struct decide *decide,
+                                              const struct succession *succession,
+                                              struct run_starter *starter_out)
+{
+    struct starter_id sender = {};
+    if (succession->continued == NULL && succession->count > 0)
+        sender = succession->arrivals[0].sender;
+    else if (succession->continued == NULL && succession->backlog != NULL)
+        TRY(wf_backlog_first_sender(decide, succession->backlog, &sender));
+
+    *starter_out = (struct run_starter){.name = sender.name, .subject = sender.subject};
+    return PAWL_OK;
+}
+
 enum pawl_error wf_successors_start(struct decide *decide)
 {
-    static const struct run_starter
-        no_starter; /* not the client whose request ended the last run */
     while (decide->successions != NULL) {
+        struct run_starter starter;
+        TRY(successor_starter_find(decide, decide->successions, &starter));
         const struct command start = {.kind = CMD_START,
                                       .request = wf_id_make(decide),
-                                      .started_by = &no_starter,
+                                      .started_by = &starter,
                                       .start = decide->successions->start};
         TRY(wf_decide_instead(decide, &start, successor_start));
     }

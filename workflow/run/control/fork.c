@@ -24,6 +24,7 @@
 #include "workflow/run/decision/permit.h"
 #include "workflow/run/decision/quota.h"
 #include "workflow/run/decision/request.h"
+#include "workflow/run/eval/starter.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/look.h"
@@ -314,8 +315,7 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
     TRY(run_new(decide, &start, run));
     run->row.since_index = old->since_index;
     run->row.begun_index = old->begun_index;
-    run->row.started_by = old->started_by;
-    run->row.starter_subject = old->starter_subject;
+    wf_starters_fork(decide, old, &run->row);
     if (run_code(old) != NULL) /* it decides whether compensations overlap, and so the replay */
         run->row.keeps_notes = old->keeps_notes;
     TRY(wf_submission_add(decide, run, old->submission));

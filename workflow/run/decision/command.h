@@ -75,6 +75,7 @@ enum command_kind {
 struct run_starter {
     struct bytes name, subject;
     struct bytes parent_workflow_id; /* of a child */
+    struct list co_starters;         /* struct starter_id */
 };
 
 struct command {

@@ -331,6 +331,18 @@ void wf_backlog_keep_order(const struct decide *decide, const struct backlog *pa
     }
 }
 
+enum pawl_error wf_backlog_first_sender(struct decide *decide, const struct backlog *part,
+                                        struct starter_id *sender_out)
+{
+    struct backlog_queue *queues = part->queues.elements;
+    struct found_signal found = {};
+    for (size_t i = 0; i < part->queues.count; i++)
+        TRY(queue_search(decide, part, &queues[i], 0, &found));
+
+    *sender_out = found.signal.sender;
+    return PAWL_OK;
+}
+
 void wf_backlog_inherit(const struct decide *decide, struct run *run, struct backlog *part)
 {
     if (part == nullptr || WF_MUTANT(BACKLOG_LOST))

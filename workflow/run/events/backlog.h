@@ -78,6 +78,9 @@ MUST_USE enum pawl_error wf_backlog_split(struct decide *decide, struct run_row 
  * of older signals of `part`, which is not inherited yet, it keeps its position behind those. */
 void wf_backlog_keep_order(const struct decide *decide, const struct backlog *part,
                            struct event_number number, struct run *run);
+/* Finds the sender of the oldest signal of such a part. */
+MUST_USE enum pawl_error wf_backlog_first_sender(struct decide *decide, const struct backlog *part,
+                                                 struct starter_id *sender_out);
 /* Gives such a part, or NULL, to a new run. */
 void wf_backlog_inherit(const struct decide *decide, struct run *run, struct backlog *part);
 

@@ -171,12 +171,19 @@ struct id128 wf_event_owner(struct event_number number, uint32_t part)
     return owner;
 }
 
+enum pawl_error wf_event_row_get(struct decide *decide, struct bytes namespace_name,
+                                 struct event_number number, struct event_row *row_out)
+{
+    return changes_get_row(&decide->changes, TABLE_EVENT,
+                           key_event(decide->arena, namespace_name, number), &schema_event_row,
+                           row_out);
+}
+
 enum pawl_error wf_event_get(struct decide *decide, struct bytes namespace_name,
                              struct event_number number, struct bytes *event_out)
 {
     struct event_row row;
-    TRY(changes_get_row(&decide->changes, TABLE_EVENT,
-                        key_event(decide->arena, namespace_name, number), &schema_event_row, &row));
+    TRY(wf_event_row_get(decide, namespace_name, number, &row));
     *event_out = row.event;
     return PAWL_OK;
 }

@@ -31,6 +31,8 @@ struct id128 wf_event_owner(struct event_number number, uint32_t part);
 MUST_USE enum pawl_error wf_event_read(struct decide *decide, enum event_reading reading,
                                        struct bytes event, struct bytes *value_out);
 /* An event that has not gone. */
+MUST_USE enum pawl_error wf_event_row_get(struct decide *decide, struct bytes namespace_name,
+                                          struct event_number number, struct event_row *row_out);
 MUST_USE enum pawl_error wf_event_get(struct decide *decide, struct bytes namespace_name,
                                       struct event_number number, struct bytes *event_out);
 /* What is known of it besides. */

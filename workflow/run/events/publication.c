@@ -2,6 +2,7 @@
 
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/eval/starter.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/event_ids.h"
 #include "workflow/run/events/expiry_timers.h"
@@ -15,7 +16,8 @@ static enum pawl_error event_store(struct decide *decide, const struct publicati
     const struct bytes namespace_name = publication->namespace_name;
     const struct bytes id_key = wf_event_id_key(decide, namespace_name, publication->event);
     const uint64_t now_us = decide->context->now_us;
-    const struct event_row row = {publication->event};
+    const struct event_row row = {publication->event,
+                                  wf_starter_to_keep(decide, publication->starter)};
     struct event_id_row id = {.bytes = (uint32_t)row.event.size,
                               .request = publication->request,
                               .until_us =

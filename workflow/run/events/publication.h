@@ -9,6 +9,7 @@ struct publication {
     uint64_t ttl_us;
     enum publisher publisher;
     struct id128 request; /* the row of this request is deleted with the event's ID; may be none */
+    struct starter_id starter; /* of the runs that the event starts */
 };
 
 /* Sets is_known_out, and changes nothing, if the event is a duplicate. Returns the errors of

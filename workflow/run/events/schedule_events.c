@@ -12,6 +12,7 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/eval/ask.h"
+#include "workflow/run/eval/starter.h"
 #include "workflow/run/events/event.h"
 #include "workflow/run/events/topics.h"
 
@@ -255,11 +256,13 @@ static enum pawl_error input_make(struct decide *decide, const struct heard *hea
     BUFFER_SCOPED(&parts);
     const size_t begin = decide->scratch->size;
     for (size_t i = 0; i < gathering->count; i++) {
-        struct bytes event, value;
-        TRY(wf_event_get(decide, heard->place->namespace_name, gathering->events[i].number,
-                         &event));
-        TRY(wf_event_read(decide, heard->schedule->reading, event, &value));
+        struct event_row row;
+        struct bytes value;
+        TRY(wf_event_row_get(decide, heard->place->namespace_name, gathering->events[i].number,
+                             &row));
+        TRY(wf_event_read(decide, heard->schedule->reading, row.event, &value));
         pack_value(&parts, value);
+        wf_starter_add(decide, &gathering->starter, row.publisher);
     }
     pack_array(decide->scratch, (uint32_t)gathering->count);
     buffer_append(decide->scratch, parts.data, parts.size);

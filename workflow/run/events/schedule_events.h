@@ -31,6 +31,7 @@ struct gathering {
         struct topic waited; /* question 0: the event itself */
     } events[EVENT_FILTERS_MAX];
     size_t count;
+    struct run_starter starter; /* their publishers */
 };
 
 /* Nothing is written. */

@@ -83,12 +83,14 @@ enum pawl_error wf_signal_id_keep(struct decide *decide, const struct run *run, 
     return id_put(decide, run, digest_of(run->row.namespace_name, run->row.workflow_id, event));
 }
 
-void wf_signal_mark(struct run *run, struct bytes event, enum signal_mode mode)
+void wf_signal_mark(struct run *run, struct bytes event, enum signal_mode mode,
+                    struct starter_id sender)
 {
     assert(run->row.arrivals.count > 0 && mode >= SIGNAL_STARTING);
     struct pending_event *arrivals = run->row.arrivals.elements;
     struct pending_event *newest = &arrivals[run->row.arrivals.count - 1];
     newest->mode = (uint8_t)mode;
+    newest->sender = sender;
     if (is_enabled())
         newest->digest = digest_of(run->row.namespace_name, run->row.workflow_id, event);
 }

@@ -19,7 +19,8 @@ MUST_USE enum pawl_error wf_signal_id_find(struct decide *decide, struct bytes n
 MUST_USE enum pawl_error wf_signal_id_keep(struct decide *decide, const struct run *run,
                                            struct bytes event);
 /* Marks the run's newest arrival, which is `event`, as a signal with start. */
-void wf_signal_mark(struct run *run, struct bytes event, enum signal_mode mode);
+void wf_signal_mark(struct run *run, struct bytes event, enum signal_mode mode,
+                    struct starter_id sender);
 /* Deletes the ID of the arrival at `index`, if it has one, so that it can be sent again. */
 MUST_USE enum pawl_error wf_signal_id_delete(struct decide *decide, struct run_row *row,
                                              size_t index);

@@ -75,6 +75,7 @@ static struct errand errand_of(const struct run *run, enum errand_kind kind, str
     if (kind == ERRAND_START || kind == ERRAND_RETRY) {
         errand.started_by = run->row.started_by;
         errand.starter_subject = run->row.starter_subject;
+        errand.co_starters = run->row.co_starters;
         errand.baggage = run->row.baggage;
         errand.workflow_id = run->row.workflow_id;
     }

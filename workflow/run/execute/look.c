@@ -19,6 +19,7 @@
 #include "workflow/run/decision/journal.h"
 #include "workflow/run/decision/sum.h"
 #include "workflow/run/decision/timer_rows.h"
+#include "workflow/run/eval/starter.h"
 #include "workflow/run/events/backlog.h"
 #include "workflow/run/events/coming.h"
 #include "workflow/run/events/event.h"
@@ -259,10 +260,13 @@ enum pawl_error wf_event_postpone(struct decide *decide, struct run *run, struct
     if (is_known)
         return PAWL_OK;
 
-    const struct waiting_signal signal = {.event = event,
-                                          .by = sent->by,
-                                          .session = sent->session,
-                                          .digest = wf_signal_digest(run, event, is_starting)};
+    const struct waiting_signal signal = {
+        .event = event,
+        .sender =
+            is_starting ? wf_starter_to_keep(decide, wf_client_id(decide)) : (struct starter_id){},
+        .by = sent->by,
+        .session = sent->session,
+        .digest = wf_signal_digest(run, event, is_starting)};
     TRY(had_note(decide, run, key));
     TRY(wf_backlog_add(decide, run, signal, is_starting));
     return wf_events_expect(decide, run);
@@ -459,7 +463,7 @@ static enum pawl_error backlog_admit(struct decide *decide, struct run *run,
         return PAWL_OK;
 
     if (is_starting)
-        wf_signal_mark(run, signal->event, mode);
+        wf_signal_mark(run, signal->event, mode, signal->sender);
     if (run->definition->is_code)
         ((struct pending_event *)run->row.arrivals.elements)[run->row.arrivals.count - 1].at_us =
             signal->at_us;

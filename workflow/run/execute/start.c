@@ -493,13 +493,13 @@ enum pawl_error wf_run_await_id(struct decide *decide, struct run *run)
 }
 
 enum pawl_error wf_initial_signal_give(struct decide *decide, struct run *run, struct bytes event,
-                                       const struct journal_event *sent)
+                                       const struct journal_event *sent, struct starter_id sender)
 {
     static const struct journal_event nobody = {.kind = 0};
     bool is_known;
     TRY(wf_event_receive(decide, run, event, sent != NULL ? sent : &nobody, &is_known));
     if (!is_known)
-        wf_signal_mark(run, event, SIGNAL_INITIAL);
+        wf_signal_mark(run, event, SIGNAL_INITIAL, sender);
     return PAWL_OK;
 }
 
@@ -522,7 +522,7 @@ enum pawl_error wf_initial_signals_inherit(struct decide *decide, struct id128 f
             continue;
         }
         TRY(wf_value_get(decide, &failed, arrivals[i].value, &event));
-        TRY(wf_initial_signal_give(decide, run, event, NULL));
+        TRY(wf_initial_signal_give(decide, run, event, NULL, arrivals[i].sender));
         wf_backlog_keep_order(decide, backlog, arrivals[i].number, run);
     }
 
@@ -560,6 +560,7 @@ static enum pawl_error continuation_inherit(struct decide *decide,
     run->row.is_scheduled = continued->is_scheduled;
     run->row.started_by = continued->started_by;
     run->row.starter_subject = continued->starter_subject;
+    run->row.co_starters = continued->co_starters;
     if (!run->definition->is_code)
         return PAWL_OK;
 
@@ -628,8 +629,10 @@ enum pawl_error wf_run_succeed(struct decide *decide, const struct succession *s
     else if (decide->context->level >= LEVEL_KEPT_STARTS)
         TRY(setting_hold(decide, run, "attributes"));
     wf_token_enter(run->tokens, 0, run->row.input);
-    const struct journal_event started = {
-        .kind = EV_WORKFLOW_STARTED, .value_number = run->row.input, .value = input};
+    const struct journal_event started = {.kind = EV_WORKFLOW_STARTED,
+                                          .by = run->row.started_by,
+                                          .value_number = run->row.input,
+                                          .value = input};
     TRY(wf_journal(decide, run, &started));
     if (target.is_queued)
         TRY(wf_id_queue_append(decide, run));

@@ -30,7 +30,8 @@ enum pawl_error wf_input_reject(struct decide *decide, const char *outcome);
  * that another run passes on. */
 MUST_USE enum pawl_error wf_initial_signal_give(struct decide *decide, struct run *run,
                                                 struct bytes event,
-                                                const struct journal_event *sent);
+                                                const struct journal_event *sent,
+                                                struct starter_id sender);
 
 /* Moves the signals that a failed run has kept to the new run that takes its ID. */
 MUST_USE enum pawl_error wf_initial_signals_inherit(struct decide *decide, struct id128 failed_id,

@@ -263,16 +263,39 @@ static enum pawl_error subject_find(struct decide *decide, struct bytes name,
     return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
 }
 
+/* A task that excludes the starter means everyone who has caused the run (eval/starter.h). */
+static void co_starters_exclude(struct decide *decide, const struct run *run,
+                                struct human_task *task)
+{
+    const struct starter_id *others = run->row.co_starters.elements;
+    const size_t count = task->except.count;
+    if (run->row.co_starters.count == 0 || !excludes_name(task, run->row.started_by))
+        return;
+
+    struct bytes *names =
+        arena_array(decide->arena, count + run->row.co_starters.count, sizeof *names);
+    memcpy(names, task->except.elements, count * sizeof *names);
+    task->except.elements = names;
+    for (size_t i = 0; i < run->row.co_starters.count; i++)
+        if (!excludes_name(task, others[i].name))
+            names[task->except.count++] = others[i].name;
+}
+
 /* An excluded person may return under another name. */
 static enum pawl_error subjects_exclude(struct decide *decide, const struct run *run,
                                         struct human_task *task)
 {
     const struct bytes *names = task->except.elements;
-    struct bytes *subjects = arena_array(decide->arena, task->except.count + 1, sizeof *subjects);
+    const struct starter_id *others = run->row.co_starters.elements;
+    struct bytes *subjects = arena_array(
+        decide->arena, task->except.count + run->row.co_starters.count + 1, sizeof *subjects);
     struct list *found = &task->except_subjects;
     *found = (struct list){subjects, 0};
     if (run->row.starter_subject.size > 0 && excludes_name(task, run->row.started_by))
         subjects[found->count++] = run->row.starter_subject;
+    for (size_t i = 0; i < run->row.co_starters.count; i++)
+        if (others[i].subject.size > 0 && excludes_name(task, others[i].name))
+            subjects[found->count++] = others[i].subject;
     for (size_t i = 0; i < task->except.count; i++) {
         struct bytes subject;
         TRY(subject_find(decide, names[i], &subject));
@@ -313,6 +336,7 @@ enum pawl_error wf_human_open(struct decide *decide, struct run *run, const stru
     wf_step_become(step, STEP_DETACHED);
     if (run->reliving != NULL)
         return PAWL_OK;
+    co_starters_exclude(decide, run, &task);
     TRY(subjects_exclude(decide, run, &task));
     step->human = wf_encode(decide, &schema_human_task, &task);
     return rows_change(decide, run, step, true);

@@ -1,6 +1,7 @@
 #include "workflow/shape/behaviour/absences.h"
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/clauses/schedule.h"
 #include "workflow/expression/syntax/walk.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
@@ -138,12 +139,13 @@ static enum pawl_error starter_check(const struct review *review, const struct t
     if (!names_starter(task_argument(task, key)))
         return PAWL_OK;
 
-    return REVIEW_WARN(review, node_key(value_member(task->source, "with"), key),
-                       FINDING(review->compile, NO_STARTER, named_text("task", task->name),
-                               named_string("key", key)),
-                       "'%.*s' fails in every scheduled run, because such a run has no starter; "
-                       "remove it, or write %s: '${ [$workflow.startedBy | values] }'",
-                       TEXT_OF(task->name), key);
+    return REVIEW_WARN(
+        review, node_key(value_member(task->source, "with"), key),
+        FINDING(review->compile, NO_STARTER, named_text("task", task->name),
+                named_string("key", key)),
+        "'%.*s' fails in every scheduled run, because such a run has no starter "
+        "unless a user has triggered it; write %s: '${ [$workflow.startedBy | values] }'",
+        TEXT_OF(task->name), key);
 }
 
 static enum pawl_error exclusion_check(const struct review *review, const struct task *task)
@@ -260,7 +262,8 @@ static enum pawl_error columns_check(const struct review *review, const struct t
 
 enum pawl_error absences_check(const struct review *review, const struct task *task)
 {
-    if (task->is_human && review->compile->definition->schedule != NULL) {
+    const struct schedule *schedule = review->compile->definition->schedule;
+    if (task->is_human && schedule != NULL && schedule->kind != SCHEDULE_ON) {
         TRY(starter_check(review, task, "users"));
         TRY(starter_check(review, task, "except"));
     }
