@@ -38,9 +38,10 @@ struct doubt_rule {
 const struct doubt_rule *doubt_rule(enum doubt_check check);
 
 /* Such a check is about what has happened, so no correction of data or definition answers it. */
-static inline bool doubt_is_about_commit(enum doubt_check check)
+static inline bool doubt_is_about_kept_work(enum doubt_check check)
 {
-    return check == DOUBT_PRECEDES_COMMIT || check == DOUBT_PASSED_COMMIT;
+    return check == DOUBT_PRECEDES_COMMIT || check == DOUBT_PASSED_COMMIT ||
+           check == DOUBT_FORKED_WORK;
 }
 
 /* Such a doubt is found once, when the run starts, so no correction removes it. */

@@ -312,7 +312,7 @@ static bool needs_sentence(const struct repair_plan *plan)
 {
     const enum wait_help help = plan->wait->help;
     const enum doubt_check check = doubt_unpack(plan->wait->doubt).check;
-    if (doubt_is_about_commit(check) || doubt_is_about_result(check))
+    if (doubt_is_about_kept_work(check) || doubt_is_about_result(check))
         return false;
     if (plan->repair_count == 0)
         return help != HELP_OTHER && help != HELP_RAISE && help != HELP_GIVEN_UP;

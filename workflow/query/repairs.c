@@ -539,7 +539,7 @@ static enum pawl_error plan_make(struct repair_plan *plan)
     const struct doubt doubt = doubt_unpack(wait->doubt);
     if (doubt_is_of_catch(&doubt))
         return fallback_plan(plan);
-    if (doubt_is_about_commit(doubt.check) || doubt_is_about_result(doubt.check))
+    if (doubt_is_about_kept_work(doubt.check) || doubt_is_about_result(doubt.check))
         return PAWL_OK; /* it has only choices */
 
     /* Only a person can accept a doubt. One without a step has no outcome to ask about. */

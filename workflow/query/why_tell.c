@@ -638,7 +638,7 @@ static void doubt_tell(struct teller *teller, const struct doubt *doubt)
     else if (doubt_is_about_result(doubt->check))
         say(teller, "; the step has completed; after a correction, move runs it again%s",
             answers[doubt_rule(doubt->check)->answer]);
-    else if (!doubt_is_about_commit(doubt->check))
+    else if (!doubt_is_about_kept_work(doubt->check))
         say(teller, "; retry continues after a correction with set or migrate%s",
             answers[doubt_rule(doubt->check)->answer]);
 }

@@ -386,6 +386,12 @@ static const struct field starter_id_fields[] = {
 static const struct schema schema_starter_id =
     SCHEMA("starter-id", struct starter_id, starter_id_fields);
 
+static const struct field run_fork_fields[] = {
+    FIELD(struct run_fork, run, 1, FIELD_ID),
+    FIELD(struct run_fork, undo_last, 2, FIELD_U32),
+};
+static const struct schema schema_run_fork = SCHEMA("run-fork", struct run_fork, run_fork_fields);
+
 static const struct field run_row_fields[] = {
     FIELD(struct run_row, status, 1, FIELD_U8),
     FIELD(struct run_row, result, 2, FIELD_U32),
@@ -477,6 +483,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, warned, 124, FIELD_BINARY),
     FIELD(struct run_row, co_starters, 125, FIELD_MESSAGE, .is_list = true,
           .schema = &schema_starter_id),
+    FIELD(struct run_row, forks, 126, FIELD_MESSAGE, .is_list = true, .schema = &schema_run_fork),
 };
 _Static_assert(sizeof run_row_fields / sizeof run_row_fields[0] <= SCHEMA_FIELDS_MAX,
                "the codec cannot decode so many fields; group some in a message");

@@ -487,6 +487,12 @@ struct run_slot {
     uint64_t suspended_us; /* since when a retried or forked run has waited; 0: it does not */
 };
 
+/* A fork that relies on something that the run keeps (run/forks/forks.h). */
+struct run_fork {
+    struct id128 run;   /* none: it stands for those that have found the list full */
+    uint32_t undo_last; /* it has copied the work of the compensations up to this number */
+};
+
 struct run_row {
     uint8_t status;
     struct bytes namespace_name, definition, version;
@@ -522,6 +528,7 @@ struct run_row {
     struct list past_versions; /* struct past_version, the first one first */
     uint32_t names;    /* value: those of tasks that are not called by their place (state/name.c) */
     struct id128 heir; /* run that undoes what this one has done, if need be; none: this one */
+    struct list forks; /* struct run_fork */
     struct parent parent;
     struct id128 ahead, behind; /* in the queue of its workflow ID (run/throttle/id_queue.h) */
     struct list arrivals;       /* struct pending_event, in the order in which they came */

@@ -195,7 +195,7 @@ static bool is_acceptable(struct bytes doubt)
     const struct bytes check = value_map_string(doubt, BYTES_LITERAL("check"));
     return bytes_equal(check, BYTES_LITERAL("missing-operand")) ||
            bytes_equal(check, BYTES_LITERAL("caught-effect")) ||
-           doubt_is_about_commit(doubt_unpack(doubt).check);
+           doubt_is_about_kept_work(doubt_unpack(doubt).check);
 }
 
 static void acceptance_add(struct actions *actions, uint8_t run, struct bytes why)

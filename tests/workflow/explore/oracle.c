@@ -523,8 +523,9 @@ static bool is_rightly_held(struct state *state)
             const struct doubt doubt = doubt_unpack(value_map_part(wait, BYTES_LITERAL("doubt")));
             const bool is_of_catch =
                 doubt.check == DOUBT_CAUGHT_UNKNOWN || doubt.check == DOUBT_CAUGHT_EFFECT;
-            if ((has_commit && doubt_is_about_commit(doubt.check)) ||
-                (has_lost_result && is_of_catch))
+            const bool is_of_commit =
+                doubt.check == DOUBT_PRECEDES_COMMIT || doubt.check == DOUBT_PASSED_COMMIT;
+            if ((has_commit && is_of_commit) || (has_lost_result && is_of_catch))
                 return true;
         }
     }

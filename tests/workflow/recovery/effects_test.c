@@ -62,6 +62,7 @@ static void test_an_accepted_step_waits_for_its_result(void **state)
     DISPATCHED("a b");
     FORKS_FROM("b");
     ACCEPTED(CONTROL_CANCEL);
+    ACCEPTED(CONTROL_RETRY, .accepts_doubt = true); /* although the fork relies on `a` */
     step_complete("/a/");
     DISPATCHED("b -a");
     STATUS("cancelled");
@@ -635,6 +636,7 @@ static void test_settling_a_step_as_done_stops_the_scheduled_retry(void **state)
         assert_true(bytes_equal(step_find("/b/")->handout.input, BYTES_LITERAL("\x07")));
         FORKS_FROM("b");
         ACCEPTED(CONTROL_CANCEL);
+        ACCEPTED(CONTROL_RETRY, .accepts_doubt = true); /* although the fork relies on `a` */
         DISPATCHED("b b -a");
     } else if (steps_position(state) == 1) {
         ACCEPTED(CONTROL_RETRY, .repeats = true);

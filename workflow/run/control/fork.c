@@ -1,8 +1,8 @@
 /* A fork: a new run goes on from a step of another one, and has the past of that up to there. What
  * was done before the step counts as done.
  *
- * 1. The other run stays as it is. Its workflow id names the new one, if it is free or no other is
- * given.
+ * 1. The other run stays as it is, but lists a fork that relies on it (forks/forks.h). Its workflow
+ * id names the new one, if it is free or no other is given.
  * 2. What the past has done is undone by one run at most: by the other one if that runs, or another
  * that ran it may want that; else by the new one, its heir. One that has failed keeps what it has
  * done behind the step, and can be cancelled for that.
@@ -10,6 +10,7 @@
  * 4. If the other run has finished, the new one receives the signals that came after the step,
  * except those taken by the tasks that it is asked to redo.
  */
+#include "proto/messages/peer_messages.h"
 #include "proto/reasons/reasons.h"
 #include "proto/value/counted.h"
 #include "workflow/definition/read/node.h"
@@ -29,6 +30,7 @@
 #include "workflow/run/execute/child.h"
 #include "workflow/run/execute/look.h"
 #include "workflow/run/execute/start.h"
+#include "workflow/run/forks/forks.h"
 #include "workflow/run/forms/submission.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/slots/slots.h"
@@ -180,9 +182,8 @@ static enum pawl_error commits_check(struct decide *decide, const struct run_row
 }
 
 /* The other run is told who takes over. */
-static enum pawl_error undos_settle(struct decide *decide, const struct run *run,
-                                    const struct past *past, struct run_row *old,
-                                    struct branch *branch)
+static enum pawl_error undos_settle(struct decide *decide, struct run *run, const struct past *past,
+                                    struct run_row *old, struct branch *branch)
 {
     bool is_needed;
     branch->undoes = true;
@@ -200,10 +201,45 @@ static enum pawl_error undos_settle(struct decide *decide, const struct run *run
     TRY(commits_check(decide, old));
     TRY(wf_children_adopt(decide, run));
     TRY(inherited_mark(decide, run, past, old));
+    wf_forks_inherit(decide, old, run);
     old->heir = run->id;
     if (old->status == RUN_FAULTED)
         TRY(wf_expiry_renew(decide, past->run, old)); /* it may have nothing left to settle */
-    return wf_header_put(decide, past->run, old, false);
+    return PAWL_OK;
+}
+
+static bool is_of_fork(const struct past *past)
+{
+    const struct journal_record *records = past->records.elements;
+    for (size_t i = 0; i < past->records.count; i++) {
+        const struct journal_event *events = records[i].events.elements;
+        for (size_t k = 0; k < records[i].events.count; k++)
+            if (events[k].kind == EV_CONTROLLED &&
+                bytes_equal(events[k].type, BYTES_LITERAL("fork")))
+                return true;
+    }
+    return past->origin.size > 0;
+}
+
+/* The original lists the new run if it keeps compensations of the copied work. A fork lists any run
+ * that is made of it, because its own original may do so. */
+static enum pawl_error original_update(struct decide *decide, const struct run *run,
+                                       const struct past *past, struct run_row *old, bool undoes)
+{
+    struct run_fork fork = {.run = run->id};
+    for (size_t i = 0; i < run->undo_count && !undoes; i++) {
+        const struct pending_undo *same = undo_find(run, &run->undos[i], old);
+        if (same != NULL && same->number > fork.undo_last)
+            fork.undo_last = same->number;
+    }
+
+    const bool is_listed =
+        decide->context->level >= LEVEL_DOUBTS && (fork.undo_last > 0 || is_of_fork(past));
+    if (is_listed)
+        wf_fork_note(decide, old, fork);
+    return is_listed || id128_equal(old->heir, run->id)
+               ? wf_header_put(decide, past->run, old, false)
+               : PAWL_OK;
 }
 
 /* ---- the new run ---- */
@@ -329,6 +365,7 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
     run->row.slot = (struct list){NULL, 0}; /* the replay has none of its own */
     TRY(wf_slot_copy(decide, run, old->slot.count > 0 ? old->slot.elements : NULL));
     TRY(undos_settle(decide, run, past, old, &branch));
+    TRY(original_update(decide, run, past, old, branch.undoes));
     *forked_out = (struct forked){branch.undoes, restarted_count(run)};
     TRY(wf_branch(decide, run, &branch, &event));
     if (wf_has_fault(run))

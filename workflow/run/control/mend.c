@@ -20,6 +20,7 @@
 #include "workflow/run/execute/limit.h"
 #include "workflow/run/execute/raise.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/forks/forks.h"
 #include "workflow/run/recovery/capture.h"
 #include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
@@ -403,6 +404,8 @@ static enum pawl_error doubt_accept(struct decide *decide, struct run *run, stru
     token->resolved_doubt = 0;
     if (doubt->check == DOUBT_PRECEDES_COMMIT)
         wf_reversal_accept(run);
+    if (doubt->check == DOUBT_FORKED_WORK)
+        wf_forked_work_accept(run);
     if (branch_kept_error(&token->row).doubted == DOUBTED_HANDLER)
         return wf_fault_resume(decide, run, token);
 

@@ -87,6 +87,15 @@ static bool is_undone_by_other(const struct run *run, const struct token *token,
     return false;
 }
 
+/* Work that is done again under its key is still the work that a fork has copied. */
+static void forks_follow(struct run *run, uint32_t replaced)
+{
+    struct run_fork *forks = run->row.forks.elements;
+    for (size_t i = 0; i < run->row.forks.count; i++)
+        if (replaced <= forks[i].undo_last)
+            forks[i].undo_last = run->row.undo_last + 1;
+}
+
 static enum pawl_error same_visit_drop(struct decide *decide, struct run *run, struct token *token,
                                        const struct undo_row *fresh)
 {
@@ -97,8 +106,10 @@ static enum pawl_error same_visit_drop(struct decide *decide, struct run *run, s
         const struct pending_undo pending = run->undos[i];
         if (run->definition->is_code && is_undone_by_other(run, token, pending.number))
             continue;
-        if (pending.task == fresh->task && bytes_equal(pending.visit, fresh->visit))
-            return undo_supersede(decide, run, &run->undos[i], fresh);
+        if (pending.task != fresh->task || !bytes_equal(pending.visit, fresh->visit))
+            continue;
+        forks_follow(run, pending.number);
+        return undo_supersede(decide, run, &run->undos[i], fresh);
     }
     return PAWL_OK;
 }

@@ -20,6 +20,7 @@
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/step.h"
+#include "workflow/run/forks/forks.h"
 #include "workflow/run/recovery/capture.h"
 #include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
@@ -236,6 +237,8 @@ static enum pawl_error undo_schedule(struct decide *decide, struct run *run, str
                             .name = undo.name};
     enum pawl_error error =
         wf_reversal_check(decide, run, token, &run->undos[pending - run->undos], &undo);
+    if (error == PAWL_OK)
+        error = wf_forked_work_check(decide, run, token, pending, &undo);
     if (error == PAWL_OK)
         error = arguments_watch(decide, run, token, &undo, &step);
     if (error != PAWL_OK)
@@ -491,6 +494,7 @@ enum pawl_error wf_undo_skip(struct decide *decide, struct run *run, struct toke
 {
     bool was_unknown;
     TRY(wf_reversal_skip(decide, run, token));
+    TRY(wf_forked_work_skip(decide, run, token));
     TRY(wf_undo_decide(decide, run, token, &was_unknown));
     if (!was_unknown)
         wf_work_lasts(run);

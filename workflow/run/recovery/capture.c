@@ -301,7 +301,8 @@ enum pawl_error wf_capture_doubt(struct decide *decide, struct run *run, struct 
     parts[2] =
         BYTES_LITERAL("; to correct it with set, give the compensation's whole 'with' as the "
                       "input, with values in place of its expressions");
-    TRY(wf_text_join(decide, parts, doubt_is_about_commit(decide->doubt->check) ? 2 : 3, &detail));
+    TRY(wf_text_join(decide, parts, doubt_is_about_kept_work(decide->doubt->check) ? 2 : 3,
+                     &detail));
 
     token->row.step = 0;
     TRY(wf_timeouts_stop(decide, run, token));
