@@ -269,6 +269,55 @@ static void test_a_fork_replays_what_was_recorded(void **state)
     DISPATCHED("next");
 }
 
+static void copy_stops_for(const char *checks)
+{
+    assert_string_equal(driver_why("copy", "[.waits[].doubt.check // empty]"), checks);
+}
+
+/* The original waits before its fallback, has stopped there, or has completed without one. */
+static void test_a_fork_inherits_the_doubt(void **state)
+{
+    static const char *const sources[] = {
+        SAFE DO(OR(WORK("a"), NOTICE("b") WORK("z"))),
+        SAFE DO(CHILD("c", "catching") NOTICE("b") WORK("z")),
+        SAFE DO(OR(WORK("a"), NOTICE("b") TASK("z", "if: .again, call: work")))};
+    for (int i = 0; i < 6; i++) {
+        const bool has_happened = i % 2 == 1;
+        story_start(state, &(struct story){sources[i / 2], "u"});
+        const struct bytes key = key_of("/a/");
+        if (i >= 2)
+            assert_int_equal(step_report("/b/", (struct msg_report){.outcome = REPORT_COMPLETED,
+                                                                    .output = value_empty_map}),
+                             PAWL_OK);
+        ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("b"), .new_id = BYTES_LITERAL("copy"));
+        assert_int_equal(
+            step_report("/b/", (struct msg_report){.outcome = REPORT_COMPLETED,
+                                                   .output = BYTES_LITERAL("\x81\xa5"
+                                                                           "again\xc3")}),
+            PAWL_OK);
+        assert_false(was_sent("/z/"));
+        copy_stops_for("[\"caught-unknown\"]");
+        assert_string_equal(driver_why("copy", "[.waits[].keys[]?]"),
+                            text("[\"%s\"]", arena_string(&driven.lasting, key)));
+
+        const struct msg_control settle = {
+            .act = CONTROL_SETTLE, .key = key, .effect = has_happened ? EFFECT_DONE : EFFECT_NONE};
+        assert_int_equal(driver_control("copy", settle), PAWL_OK);
+        copy_stops_for(has_happened ? "[\"caught-effect\"]" : "[]");
+        assert_true(was_sent("/z/") != has_happened);
+        assert_int_equal(driver_teardown(state), 0);
+    }
+}
+
+static void test_a_fork_from_the_failed_step_repeats_it(void **)
+{
+    steps_start(PAYOUT);
+    events_play("u");
+    ACCEPTED(CONTROL_FORK, .task = BYTES_LITERAL("a"), .new_id = BYTES_LITERAL("copy"));
+    events_play("a");
+    DISPATCHED("a a next");
+}
+
 /* ---- functions ---- */
 
 static void test_a_function_stops_only_what_it_requests_after_the_error(void **state)
@@ -377,6 +426,8 @@ int main(void)
         CASE(test_one_answer_covers_later_writes_and_runs),
         CASE(test_a_cancel_of_the_stopped_run_leaves_it_unsettled),
         AT_EACH_POSITION(test_a_fork_replays_what_was_recorded),
+        cmocka_unit_test(test_a_fork_inherits_the_doubt),
+        CASE(test_a_fork_from_the_failed_step_repeats_it),
         FUNCTION_TEST(test_a_function_stops_only_what_it_requests_after_the_error),
         FUNCTION_TEST(test_a_function_catches_the_work_of_a_child),
         FUNCTION_TEST(test_a_function_gives_up_a_step_at_a_deadline),

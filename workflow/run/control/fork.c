@@ -33,6 +33,7 @@
 #include "workflow/run/forks/forks.h"
 #include "workflow/run/forms/submission.h"
 #include "workflow/run/recovery/effects.h"
+#include "workflow/run/repetition/caught.h"
 #include "workflow/run/slots/slots.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/retention.h"
@@ -221,8 +222,8 @@ static bool is_of_fork(const struct past *past)
     return past->origin.size > 0;
 }
 
-/* The original lists the new run if it keeps compensations of the copied work. A fork lists any run
- * that is made of it, because its own original may do so. */
+/* The original lists the new run if it keeps compensations or doubts of the copied work. A fork
+ * lists any run that is made of it, because its own original may do so. */
 static enum pawl_error original_update(struct decide *decide, const struct run *run,
                                        const struct past *past, struct run_row *old, bool undoes)
 {
@@ -233,8 +234,8 @@ static enum pawl_error original_update(struct decide *decide, const struct run *
             fork.undo_last = same->number;
     }
 
-    const bool is_listed =
-        decide->context->level >= LEVEL_DOUBTS && (fork.undo_last > 0 || is_of_fork(past));
+    const bool is_listed = decide->context->level >= LEVEL_DOUBTS &&
+                           (fork.undo_last > 0 || run->row.caught_count > 0 || is_of_fork(past));
     if (is_listed)
         wf_fork_note(decide, old, fork);
     return is_listed || id128_equal(old->heir, run->id)
@@ -365,6 +366,8 @@ static enum pawl_error run_fork(struct decide *decide, const struct past *past, 
     run->row.slot = (struct list){NULL, 0}; /* the replay has none of its own */
     TRY(wf_slot_copy(decide, run, old->slot.count > 0 ? old->slot.elements : NULL));
     TRY(undos_settle(decide, run, past, old, &branch));
+    if (old->caught_count > 0)
+        TRY(wf_caught_fork(decide, run, past->run));
     TRY(original_update(decide, run, past, old, branch.undoes));
     *forked_out = (struct forked){branch.undoes, restarted_count(run)};
     TRY(wf_branch(decide, run, &branch, &event));

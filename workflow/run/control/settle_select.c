@@ -121,11 +121,34 @@ enum pawl_error wf_settle_doubt_find(struct decide *decide, struct run *run, str
     return PAWL_OK;
 }
 
+/* A fork that has taken over a compensation asks about it under the key of its original. */
+static enum pawl_error inherited_question_find(struct decide *decide, const struct run *run,
+                                               bool *is_asked_out)
+{
+    *is_asked_out = false;
+    for (const struct token *token = run->tokens; token != NULL; token = token->next) {
+        const struct pending_undo *pending = wf_undo_undecided(run, token);
+        struct undo_row undo;
+        struct bytes key;
+        if (pending == NULL)
+            continue;
+
+        TRY(wf_undo_get(decide, run, pending->number, &undo));
+        TRY(wf_inherited_key(decide->arena, &undo, &key));
+        *is_asked_out |= bytes_equal(key, decide->command->control.key);
+    }
+    return PAWL_OK;
+}
+
 enum pawl_error wf_settle_owner_find(struct decide *decide, struct run *run)
 {
     const struct id128 owner = wf_key_run(decide->command->control.key);
-    bool is_reachable;
+    bool is_asked, is_reachable;
     if (id128_equal(owner, run->id))
+        return PAWL_OK;
+
+    TRY(inherited_question_find(decide, run, &is_asked));
+    if (is_asked)
         return PAWL_OK;
 
     /* Otherwise the selection finds nothing, and says so. */

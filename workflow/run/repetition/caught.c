@@ -30,6 +30,7 @@ static const struct field caught_step_fields[] = {
     FIELD(struct caught_step, operation_last, 6, FIELD_U32),
     FIELD(struct caught_step, is_caught, 7, FIELD_BOOL),
     FIELD(struct caught_step, has_happened, 8, FIELD_BOOL),
+    FIELD(struct caught_step, step_last, 9, FIELD_U32),
 };
 static const struct schema schema_caught_step =
     SCHEMA("caught-step", struct caught_step, caught_step_fields);
@@ -240,6 +241,15 @@ enum pawl_error wf_caught_view(struct decide *decide, struct run *run, struct ca
 
 /* ---- where the work is ---- */
 
+static bool has_fork(const struct run_row *row, struct id128 run)
+{
+    const struct run_fork *forks = row->forks.elements;
+    for (size_t i = 0; i < row->forks.count; i++)
+        if (id128_equal(forks[i].run, run))
+            return true;
+    return false;
+}
+
 enum pawl_error wf_settlement_reach(const struct changes *rows, struct id128 run,
                                     const struct run_row *header, struct id128 owner,
                                     bool *is_reachable_out)
@@ -256,7 +266,7 @@ enum pawl_error wf_settlement_reach(const struct changes *rows, struct id128 run
         const bool is_earlier =
             run_has_continued(&row) && bytes_equal(row.workflow_id, header->workflow_id);
         owner = row.parent.run;
-        *is_reachable_out = is_earlier || id128_equal(owner, run);
+        *is_reachable_out = is_earlier || has_fork(&row, run) || id128_equal(owner, run);
     }
     return PAWL_OK;
 }
@@ -466,6 +476,7 @@ enum pawl_error wf_caught_child_note(struct decide *decide, struct run *run,
                             .model = {.task = step->pointer,
                                       .type = step->type,
                                       .operation_last = operation_last_of(run),
+                                      .step_last = run->row.step_last,
                                       .is_caught = step_state_of(step) == STEP_COMPLETED}};
     TRY(wf_idempotency_key(decide->arena, run->id, step, &family.model.own_key));
     return family_collect(&family, id, &child);
@@ -490,6 +501,37 @@ enum pawl_error wf_caught_inherit(struct decide *decide, struct run *run, struct
         const struct caught_step inherited = {
             .key = record->key, .task = record->task, .type = record->type, .is_caught = true};
         TRY(record_add(decide, run, inherited));
+    }
+    return PAWL_OK;
+}
+
+enum pawl_error wf_caught_fork(struct decide *decide, struct run *run, struct id128 original)
+{
+    struct run_row header;
+    struct caught_view view;
+    char id[37];
+    TRY(find_header(&decide->changes, original, &header));
+    TRY(wf_caught_view_read(&decide->changes, original, &header, NULL, &view));
+    id128_format(run->id, id);
+
+    const struct caught_step *records = view.records.elements;
+    for (size_t i = 0; i < view.records.count; i++) {
+        struct caught_step record = records[i];
+        enum caught_state state;
+        TRY(state_find(&view, &record, &state));
+        if (!record.is_caught || record.step_last > run->row.step_last || state < CAUGHT_IN_DOUBT)
+            continue;
+
+        /* The work stays the original's, but its place is that of a step of the fork. */
+        if (record.own_key.size > 0) {
+            uint8_t *own_key = arena_room(decide->arena, record.own_key.size);
+            memcpy(own_key, record.own_key.data, record.own_key.size);
+            memcpy(own_key, id, sizeof id - 1);
+            record.own_key.data = own_key;
+        }
+        record.has_happened = false;
+        record.covered_by = bytes_of(NULL, 0);
+        TRY(record_add(decide, run, record));
     }
     return PAWL_OK;
 }
@@ -528,6 +570,7 @@ static enum pawl_error work_catch(struct decide *decide, struct run *run, const 
             continue;
         record->is_caught = run->caught->is_changed = true;
         record->operation_last = operation_last_of(run);
+        record->step_last = run->row.step_last;
     }
     return PAWL_OK;
 }
@@ -635,8 +678,8 @@ bool wf_deadline_has_won(const struct run *run, const struct token *token)
 
 enum pawl_error wf_caught_confirm(struct decide *decide, struct run *run, struct bytes key)
 {
-    const bool may_be_caught =
-        run->tokens != NULL || run->row.parent.depth > 0 || run_has_continued(&run->row);
+    const bool may_be_caught = run->tokens != NULL || run->row.parent.depth > 0 ||
+                               run_has_continued(&run->row) || run->row.forks.count > 0;
     struct unknown_step *entry;
     if (!may_be_caught || !keeps_records(decide, run))
         return PAWL_OK;

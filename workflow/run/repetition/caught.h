@@ -4,7 +4,8 @@
  * 1. A `catch`, a loop's `tolerate` and a function catch all such work inside the task or the
  *    operation that has failed, including that of its children. So does a deadline that wins a race
  *    or makes a function cancel an operation. A retry, a cancel and a withdrawal catch nothing.
- * 2. A child that completes passes on what it has caught, and so does a run that continues.
+ * 2. A child that completes passes on what it has caught, and so does a run that continues. A fork
+ *    gets what its original has caught in the copied history.
  * 3. A record only points to the work. The list of unknown outcomes of the run that owns the work
  *    says whether it is still in doubt. An operator's `done` removes it from that list, so that
  *    run's record keeps the statement. A function's own settlement deletes the record
@@ -25,6 +26,7 @@ struct caught_step {
                               * empty for the work of an earlier run */
     struct bytes task, type; /* of that step */
     uint32_t operation_last; /* that a function had requested before it learned of the failure */
+    uint32_t step_last;      /* that the run had scheduled before it caught the failure */
     bool is_caught;          /* or else a later `catch` or a parent may still catch it */
     bool has_happened;       /* according to an operator; only of the run's own work */
 };
@@ -67,6 +69,9 @@ MUST_USE enum pawl_error wf_caught_child_note(struct decide *decide, struct run 
 /* Gives a continuation what the run `earlier` has caught, as far as that may have had an effect. */
 MUST_USE enum pawl_error wf_caught_inherit(struct decide *decide, struct run *run,
                                            struct id128 earlier);
+/* The same for a fork that has replayed its original's history, and has yet to continue. */
+MUST_USE enum pawl_error wf_caught_fork(struct decide *decide, struct run *run,
+                                        struct id128 original);
 /* Catches the work inside the token's innermost task, or inside its item or operation. */
 MUST_USE enum pawl_error wf_caught_inside(struct decide *decide, struct run *run,
                                           const struct token *token);
@@ -103,8 +108,8 @@ MUST_USE enum pawl_error wf_caught_view_read(const struct changes *rows, struct 
                                              const struct definition *definition,
                                              struct caught_view *view_out);
 /* Finds whether a settlement that names `run` applies to the work of `owner`: the run itself, an
- * earlier run that it continues, or a descendant of either. It reaches no run behind a deleted one,
- * and none in another namespace. */
+ * earlier run that it continues, its original, or a descendant of these. It reaches no run behind a
+ * deleted one, and none in another namespace. */
 MUST_USE enum pawl_error wf_settlement_reach(const struct changes *rows, struct id128 run,
                                              const struct run_row *header, struct id128 owner,
                                              bool *is_reachable_out);

@@ -459,6 +459,16 @@ static enum pawl_error continuation_review(struct decide *decide, struct run *ru
     return id128_equal(newest, run->id) ? PAWL_OK : review_send(decide, run, newest);
 }
 
+/* So may its forks. */
+static enum pawl_error forks_review(struct decide *decide, struct run *run)
+{
+    const struct run_fork *forks = run->row.forks.elements;
+    for (size_t i = 0; i < run->row.forks.count; i++)
+        if (!id128_is_none(forks[i].run))
+            TRY(review_send(decide, run, forks[i].run));
+    return PAWL_OK;
+}
+
 enum pawl_error wf_unknowns_store(struct decide *decide, struct run *run)
 {
     struct unknowns *list = run->unknowns;
@@ -479,6 +489,8 @@ enum pawl_error wf_unknowns_store(struct decide *decide, struct run *run)
         TRY(wf_unknowns_review(decide, run));
     if (list->is_changed && run->row.caught_count > 0 && run_has_continued(&run->row))
         TRY(continuation_review(decide, run));
+    if (list->is_changed && run->row.caught_count > 0)
+        TRY(forks_review(decide, run));
     list->stored = counts;
     list->is_changed = false;
     return PAWL_OK;
