@@ -484,6 +484,7 @@ static const struct field run_row_fields[] = {
     FIELD(struct run_row, co_starters, 125, FIELD_MESSAGE, .is_list = true,
           .schema = &schema_starter_id),
     FIELD(struct run_row, forks, 126, FIELD_MESSAGE, .is_list = true, .schema = &schema_run_fork),
+    FIELD(struct run_row, doubted_us, 127, FIELD_U64),
 };
 _Static_assert(sizeof run_row_fields / sizeof run_row_fields[0] <= SCHEMA_FIELDS_MAX,
                "the codec cannot decode so many fields; group some in a message");

@@ -551,6 +551,7 @@ struct run_row {
     uint32_t unknown_count;     /* steps with an unknown outcome, including those of descendants */
     uint32_t handled_count;     /* of those; see run/recovery/handled.h */
     uint32_t note_count;        /* of the others; see derived/note.h */
+    uint64_t doubted_us;        /* when an own step was last listed; from cluster version 17 on */
     uint32_t caught_count;      /* its records of caught failures (run/repetition/caught.h) */
     bool keeps_notes;           /* it has started at cluster version 15 or later */
     bool takes_answers;         /* it has started at cluster version 16 or later */

@@ -195,6 +195,30 @@ static enum pawl_error run_control(struct decide *decide)
     return wf_control_once(decide);
 }
 
+/* An operator's statement about all steps of a run cannot have meant one that was still running or
+ * had not started. A key names its step, and a note or a late report is judged by itself. */
+static enum pawl_error statement_check(struct decide *decide, const struct batch *batch,
+                                       enum pawl_error *refusal_out, struct reason *reason_out)
+{
+    const struct msg_batch *asked = &batch->row.asked;
+    struct run_row row;
+    *refusal_out = PAWL_OK;
+    if (asked->control.act != CONTROL_SETTLE || asked->lists_keys || asked->control.selects_notes ||
+        asked->control.uses_late_report)
+        return PAWL_OK;
+
+    TRY(find_header(&decide->changes, decide->command->batch_step.run, &row));
+    if (row.doubted_us <= batch->row.begun_us)
+        return PAWL_OK;
+
+    *reason_out = REASON(RUN_CHANGED);
+    *refusal_out =
+        diag_fail(&decide->decision->diag, PAWL_E_CONFLICT,
+                  "the outcome of a step became unknown after the batch had started; "
+                  "find out whether it happened, and settle the run's steps by their keys");
+    return PAWL_OK;
+}
+
 /* refusal_out: why it could not be; PAWL_OK: it was. */
 static enum pawl_error run_ask(struct decide *decide, const struct batch *batch,
                                enum pawl_error *refusal_out, struct reason *reason_out)
@@ -219,6 +243,9 @@ static enum pawl_error run_ask(struct decide *decide, const struct batch *batch,
         command.batch.control.run = step->run;
         return wf_decide_or_explain(decide, &command, run_signal, refusal_out, reason_out);
     }
+    TRY(statement_check(decide, batch, refusal_out, reason_out));
+    if (*refusal_out != PAWL_OK)
+        return PAWL_OK;
     command.control.run = step->run;
     const uint8_t act = asked->control.act;
     if (asked->lists_keys && (act == CONTROL_SETTLE || act == CONTROL_RETRY || act == CONTROL_SKIP))

@@ -159,6 +159,8 @@ enum pawl_error wf_unknown_add(struct decide *decide, struct run *run,
         code_is_generated(definition_value(run->definition)))
         return PAWL_OK;
     TRY(list_load(decide, run));
+    if (decide->context->level >= LEVEL_DOUBTS)
+        run->row.doubted_us = decide->context->now_us;
     for (size_t i = 0; i < run->unknowns->count; i++)
         if (bytes_equal(run->unknowns->steps[i].key, step->key)) {
             entry_renew(run, &run->unknowns->steps[i], step);
