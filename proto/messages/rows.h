@@ -69,6 +69,9 @@ enum { TOPIC_GROUP_BYTES = 8 + 1 + 8 }; /* question, kind and answer in a key of
 #define META_ORIGIN BYTES_LITERAL("origin")
 /* Beside them: of each the last entry that is in this log too, 8 bytes. */
 #define META_FORMER_ENDS BYTES_LITERAL("former-ends")
+/* The Unix time of the last restore in microseconds, 8 bytes. The former cluster may have started
+ * the run of any scheduled time before it. */
+#define META_RESTORED_AT BYTES_LITERAL("restored-at")
 enum { FORMER_CLUSTERS_MAX = 16 };
 
 #define ROW_KEY_BYTES_MAX 480 /* LMDB takes 511 with the table's byte */

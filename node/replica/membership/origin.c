@@ -113,8 +113,8 @@ static enum pawl_error write_in(const struct rows_port *rows, const struct origi
                                 struct bytes line, struct arena *arena, struct pawl_diag *diag)
 {
     struct rows_mark mark = origin->mark;
-    struct row_write writes[3];
-    uint8_t end[8];
+    struct row_write writes[4];
+    uint8_t end[8], now[8];
     if (origin->choices.is_paused)
         TRY(pause_write(rows, origin, arena, diag));
     if (origin->choices.drops_credentials)
@@ -127,7 +127,11 @@ static enum pawl_error write_in(const struct rows_port *rows, const struct origi
     TRY(put_first(rows, META_FORMER_ENDS, bytes_of(end, sizeof end),
                   FORMER_CLUSTERS_MAX * sizeof end, arena, &writes[1]));
     TRY(put_first(rows, META_ORIGIN, line, STORY_BYTES_MAX, arena, &writes[2]));
-    return rows->flush(rows->self, 0, &mark, writes, 3, diag);
+
+    be64_put(now, origin->now_us);
+    writes[3] = (struct row_write){
+        .table = TABLE_META, .key = META_RESTORED_AT, .value = bytes_of(now, sizeof now)};
+    return rows->flush(rows->self, 0, &mark, writes, 4, diag);
 }
 
 enum pawl_error origin_write(const struct rows_port *rows, const struct origin_cluster *origin,

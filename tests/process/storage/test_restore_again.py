@@ -14,6 +14,11 @@ do:
   - back: { listen: { to: { one: { with: { type: returned }, correlate: {} } } },
           timeout: { after: '${ . }' } }
 """
+BILLING = """
+document: { dsl: '1.0.3', namespace: default, name: billing, version: '1.0.0' }
+schedule: { every: PT1S }
+do: [ { bill: { set: { billed: true } } } ]
+"""
 
 
 def _restore(test, node, backup, folder):
@@ -87,6 +92,22 @@ def case_a_signal_during_the_pause_counts_only_before_its_deadline(test):
     test.pawl_ok('cluster', 'resume', '--yes')
     wait_until('the deadline', lambda: status('late') == 'faulted')
     assert status('timely') == 'completed'
+
+
+def case_a_restore_holds_the_time_that_has_had_its_run(test):
+    def having(*statuses: str) -> set[str]:
+        runs = test.pawl_ok('-o', 'json', 'wf', 'ls').json['workflows']
+        return {run['workflowId'] for run in runs if run['status'] in statuses}
+
+    node = test.cluster(1).form().nodes[0]
+    test.pawl_ok('def', 'deploy', test.write('billing.yaml', BILLING))
+    test.pawl_ok('backup', 'create', test.path('backup'))
+    saved = having('completed')
+    billed = max(wait_until('a run after the backup', lambda: having('completed') - saved))
+
+    _restore(test, node, test.path('backup'), 'restored')
+    wait_until('a run after the restore', lambda: max(having('completed'), default='') > billed)
+    assert billed in having('cancelled')  # It was held until the next time.
 
 
 def case_retention_waits_for_the_end_of_the_pause(test):

@@ -333,6 +333,24 @@ static void a_late_run_waits_for_an_answer(void **)
     DISPATCHED("a");
 }
 
+/* The restore follows the time, precedes it, or has had a clock that was far ahead. */
+static void a_time_before_a_restore_is_held_however_recent(void **state)
+{
+    const uint64_t due_ms = (driven.now_us / 1000 / DAY_MS + 1) * DAY_MS + 2 * HOUR_MS;
+    const uint64_t restores_ms[] = {due_ms + 1000, due_ms - 1000, due_ms + 9 * DAY_MS};
+    uint8_t restored[8];
+    be64_put(restored, restores_ms[steps_position(state)] * 1000);
+    world_put(&driven, TABLE_META, META_RESTORED_AT, bytes_of(restored, sizeof restored));
+
+    outage(SAFE DAILY DO(WORK("a")), 2000);
+    DISPATCHED(steps_position(state) == 0 ? "" : "a");
+    if (steps_position(state) == 0)
+        assert_doubt(newest(), "\"late-start\"");
+
+    driver_advance_ms(DAY_MS);
+    DISPATCHED("a");
+}
+
 static void the_next_time_cancels_a_held_run(void **state)
 {
     static const char *const sources[] = {
@@ -389,6 +407,7 @@ int main()
         CASE(the_newest_missed_time_starts),
         AT_EACH_POSITION(a_stated_catch_up_decides_alone),
         CASE(a_late_run_waits_for_an_answer),
+        AT_EACH_POSITION(a_time_before_a_restore_is_held_however_recent),
         AT_EACH_POSITION(the_next_time_cancels_a_held_run),
         CASE(a_late_function_begins_when_it_is_accepted),
         AT_EACH_POSITION(a_time_waits_for_a_quota_until_the_next_one),

@@ -4,9 +4,9 @@
  * interval it goes on as it was.
  * 2. Each time, and each event, has a workflow id and a request id of its own: nothing begins twice
  * for it.
- * 3. Without `catchUp`, the newest time starts however late it is. After more than an hour its run
- * is held, because the cluster may have been restored from a backup that is older than an earlier
- * run for that time. A time waits for a quota until the next one is due. What was missed is
+ * 3. Without `catchUp`, the newest time starts however late it is. Its run is held if the time
+ * precedes a restore, whose backup may be older than an earlier run for that time, and after more
+ * than an hour in any case. A time waits for a quota until the next one is due. What was missed is
  * counted, and begun only by a backfill.
  * 4. A client can give a definition further schedules, each with a key. Such a row has its own
  * settings, and looks up the latest release at each start, so a deployment touches none of them.
@@ -413,13 +413,35 @@ static enum pawl_error overlap_find(struct decide *decide, const struct plan *pl
     return PAWL_OK;
 }
 
+/* A restore in the future has had a wrong clock, and must not hold every run until then. */
+static enum pawl_error hold_find(struct decide *decide, const struct plan *plan, uint64_t due_us,
+                                 bool *is_held_out)
+{
+    const uint64_t now_us = decide->context->now_us;
+    struct bytes restored;
+    *is_held_out = false;
+    if (!starts_newest(decide, plan))
+        return PAWL_OK;
+
+    const enum pawl_error error =
+        changes_get(&decide->changes, TABLE_META, META_RESTORED_AT, &restored);
+    if (error != PAWL_E_NOT_FOUND)
+        TRY(error);
+    if (error == PAWL_OK && restored.size != sizeof(uint64_t))
+        return PAWL_E_CORRUPT;
+
+    const uint64_t restored_us = error == PAWL_OK ? be64_get(restored.data) : 0;
+    *is_held_out =
+        now_us > due_us + UNHELD_LATE_US_MAX || (due_us <= restored_us && restored_us <= now_us);
+    return PAWL_OK;
+}
+
 /* Starts the run of a time, lets the time wait for a quota, or counts it as missed. */
 static enum pawl_error time_serve(struct decide *decide, struct plan *plan, uint64_t due_us)
 {
-    const bool is_held =
-        starts_newest(decide, plan) && decide->context->now_us > due_us + UNHELD_LATE_US_MAX;
     enum pawl_error refusal = PAWL_E_NOT_READY;
-    bool overlaps;
+    bool is_held, overlaps;
+    TRY(hold_find(decide, plan, due_us, &is_held));
     TRY(overlap_find(decide, plan, &overlaps));
     if (!plan->row.is_paused && !overlaps)
         TRY(run_begin_at(decide, plan, due_us, is_held ? WHEN_LATE : WHEN_DUE, &refusal));
