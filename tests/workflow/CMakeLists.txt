@@ -14,6 +14,10 @@ pawl_test(workflow_timer_owners_test SOURCES run/timer_owners_test.c recovery/st
   support/driver.c ROOMS workflow LIBRARIES support_play support_workflow support_ledger)
 pawl_test(workflow_identity_test SOURCES repair/identity_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
+foreach(part forked_work batch_settle)
+  pawl_test(workflow_${part}_test SOURCES repair/${part}_test.c recovery/steps.c support/driver.c
+    ROOMS workflow LIBRARIES support_workflow)
+endforeach()
 
 add_subdirectory(explore)
 add_subdirectory(sizes)
