@@ -8,7 +8,7 @@ from urllib.parse import unquote, urlsplit
 import django
 import pawl
 from django.conf import settings
-from django.db import DatabaseError, close_old_connections, connection, models, transaction
+from django.db import DatabaseError, connection, models, transaction
 from gates import around_handler, interrupt, reach
 
 url = urlsplit(os.environ["DATABASE"])
@@ -39,15 +39,6 @@ def book(amount: int) -> dict[str, str]:
     if amount < 0:
         raise ValueError("the amount is negative")
     return {"entry": row.entry}
-
-
-@worker.use
-def renew_connections(step: pawl.Step):
-    close_old_connections()
-    try:
-        yield
-    finally:
-        close_old_connections()
 
 
 @worker.step("deposit")

@@ -14,6 +14,7 @@ from pawl._errors import StepError
 from pawl._held import Job
 from pawl._logs import current_step, log
 from pawl._middleware import Middleware, around, around_async
+from pawl._once_connections import renew_django_connections
 from pawl._problems import problem
 from pawl._signature import signature_of
 from pawl._step import Step
@@ -192,6 +193,7 @@ class Executor:
             handler = job.handler or self._handlers[job.step.type]
             report: bytes | None
             try:
+                renew_django_connections()
                 report = completed(job, handler, around(self._middleware, job.step, handler.call))
             except BaseException as error:
                 report = failed(job, error)

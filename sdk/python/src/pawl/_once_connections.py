@@ -7,6 +7,7 @@ is imported unless the caller has passed one of its objects.
 import contextlib
 import importlib
 import re
+import sys
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
@@ -60,6 +61,17 @@ def connection_of(database: Any) -> Iterator[Connection]:
         raise misuse("cannot await; use a `def` handler and a synchronous connection")
     with contextlib.closing(opened) if hasattr(opened, "close") else opened as handle:
         yield _of_sqlalchemy(handle) if hasattr(handle, "begin_nested") else _of_driver(handle)
+
+
+def renew_django_connections() -> None:
+    """Closes this thread's broken and expired connections, as Django does around a request."""
+    if "django.db" not in sys.modules:
+        return
+    if not importlib.import_module("django.conf").settings.configured:
+        return
+    for connection in importlib.import_module("django.db").connections.all(initialized_only=True):
+        if not connection.in_atomic_block:  # A test can share one that is inside its transaction.
+            connection.close_if_unusable_or_obsolete()
 
 
 def _of_django(connection: Any) -> Connection:
