@@ -42,7 +42,7 @@ static void original_cancel()
 }
 
 /* The fork runs, has completed, or has been deleted since. */
-static void a_skip_keeps_all_copied_work(void **state)
+static void a_skip_keeps_copied_work(void **state)
 {
     order_fork();
     if (steps_position(state) > 0)
@@ -54,6 +54,8 @@ static void a_skip_keeps_all_copied_work(void **state)
     SAYS("a fork of the run relies on that work");
     REJECTED("would stop again", CONTROL_RETRY);
 
+    ACCEPTED(CONTROL_SKIP);
+    assert_held("w");
     ACCEPTED(CONTROL_SKIP);
     STATUS("cancelled");
     DISPATCHED("");
@@ -170,6 +172,8 @@ static void a_replay_stops_where_the_run_has_stopped(void **state)
 
     if (position < 2)
         ACCEPTED(position == 0 ? CONTROL_SKIP : CONTROL_RETRY, .accepts_doubt = position == 1);
+    if (position == 0)
+        ACCEPTED(CONTROL_SKIP);
     for (int i = 0; i < 2 && position > 0; i++)
         step_complete("/undo");
     DISPATCHED(position == 0 ? "a b d" : "a b -b -a d");
@@ -181,7 +185,7 @@ static void a_replay_stops_where_the_run_has_stopped(void **state)
 int main()
 {
     const struct CMUnitTest tests[] = {
-        AT_EACH_POSITION(a_skip_keeps_all_copied_work),
+        AT_EACH_POSITION(a_skip_keeps_copied_work),
         CASE(one_acceptance_compensates_all_of_it),
         AT_EACH_POSITION(a_cancelled_fork_relies_on_nothing),
         CASE(the_fork_of_a_cancelled_fork_still_relies_on_it),

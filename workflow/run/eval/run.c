@@ -443,9 +443,7 @@ enum pawl_error wf_incident_resolve(struct decide *decide, struct run *run, stru
     if (incident.is_listed)
         TRY(changes_delete(&decide->changes, TABLE_STOPPED,
                            listed_key(decide, run, number, &incident)));
-    const struct doubt doubt = doubt_unpack(incident.doubt);
-    token->resolved_doubt = doubt.id;
-    token->resolved_check = (uint8_t)doubt.check;
+    token->resolved_doubt = doubt_unpack(incident.doubt).id;
     incident.resolved_us = decide->context->now_us;
     const struct journal_event event = {.kind = EV_INCIDENT_RESOLVED,
                                         .task = incident.pointer,

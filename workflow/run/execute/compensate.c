@@ -494,7 +494,6 @@ enum pawl_error wf_undo_skip(struct decide *decide, struct run *run, struct toke
 {
     bool was_unknown;
     TRY(wf_reversal_skip(decide, run, token));
-    TRY(wf_forked_work_skip(decide, run, token));
     TRY(wf_undo_decide(decide, run, token, &was_unknown));
     if (!was_unknown)
         wf_work_lasts(run);

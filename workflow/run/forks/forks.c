@@ -4,7 +4,6 @@
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/storage/unknown.h"
-#include "workflow/run/undo_pages/undo_pages.h"
 #include "workflow/run/warnings/watch.h"
 
 enum {
@@ -155,24 +154,4 @@ void wf_forked_work_accept(struct run *run)
     struct run_fork *forks = run->row.forks.elements;
     for (size_t i = 0; i < run->row.forks.count; i++)
         forks[i].undo_last = 0;
-}
-
-enum pawl_error wf_forked_work_skip(struct decide *decide, struct run *run,
-                                    const struct token *token)
-{
-    if (token->resolved_doubt == 0 || token->resolved_check != DOUBT_FORKED_WORK)
-        return PAWL_OK;
-
-    struct discards discards = {};
-    TRY(wf_undos_merge_scope(decide, run, token, &token->row.undoing, false));
-
-    /* Work in doubt keeps its own question. */
-    for (size_t i = run->undo_count; i-- > 0;) {
-        const struct pending_undo *each = &run->undos[i];
-        if (each->number < token->row.undoing.undo && !each->is_unknown &&
-            !wf_undo_is_running(run, each->number) &&
-            wf_undo_is_inside(run, token, &token->row.undoing, each))
-            TRY(wf_discard(decide, run, each->number, &discards));
-    }
-    return wf_discards_finish(decide, run, &discards);
 }

@@ -5,8 +5,8 @@
  * the original stops before it starts one of them.
  *
  * 1. A fork relies on the work unless it was cancelled, and so were the forks made of it.
- * 2. An operator answers once. Compensations run newest first, so `skip` keeps all older work too.
- *    That rule needs no list, which a replay does not have.
+ * 2. One acceptance covers all such work. A `skip` keeps the work of one step, so that the history
+ *    records each compensation that is dropped. A replay has no list, and follows that history.
  * 3. A later fork that takes over the compensations also takes over the list.
  *
  * For example, a run charges a card and stalls, and its fork ships the goods. A cancel of the
@@ -28,9 +28,5 @@ MUST_USE enum pawl_error wf_forked_work_check(struct decide *decide, struct run 
                                               const struct undo_row *undo);
 /* Releases all such work, because an operator has accepted that doubt. */
 void wf_forked_work_accept(struct run *run);
-/* If the compensation that an operator skips has stopped at that doubt, discards the older ones of
- * the token's scope. */
-MUST_USE enum pawl_error wf_forked_work_skip(struct decide *decide, struct run *run,
-                                             const struct token *token);
 
 #endif

@@ -37,7 +37,6 @@ struct token {
     bool is_thawed;              /* its drain has just finished, and it has not continued yet */
     bool is_repeating;           /* its next move is the one that had failed with an incident */
     uint64_t resolved_doubt;     /* the ID of one that was retried, until its next move; 0: none */
-    uint8_t resolved_check;      /* enum doubt_check: of that one, if there is one */
     const struct abandoned *abandoned; /* branches that it is ending (recovery/abandoned.h) */
     struct token *next;                /* of the run */
 };
