@@ -75,10 +75,33 @@ static void request_delay(struct client_core *core, struct request *request)
     requests_delay(&core->requests, request, core->now_ms + delay_ms);
 }
 
+/* A node that answers a request wrongly would do so again, so a response whose correlation can be
+ * read becomes an error of that request. */
+static bool response_decode(struct client_core *core, struct bytes body,
+                            struct msg_response *response_out)
+{
+    const enum pawl_error error =
+        codec_decode(&schema_response, body, &core->arena, response_out, NULL);
+    if (error == PAWL_OK || error == PAWL_E_NO_MEMORY)
+        return error == PAWL_OK;
+
+    struct schema beginning = schema_response;
+    beginning.field_count = 1;
+    beginning.is_beginning = true;
+    beginning.loops = NULL;
+    if (codec_decode(&beginning, body, &core->arena, response_out, NULL) != PAWL_OK)
+        return false;
+
+    response_out->error = PAWL_E_INTERNAL;
+    response_out->detail = BYTES_LITERAL(
+        "the node's answer is malformed; the request may have taken effect; please report this");
+    return true;
+}
+
 void response_take(struct client_core *core, struct link *link, struct bytes body)
 {
     struct msg_response response;
-    if (codec_decode(&schema_response, body, &core->arena, &response, NULL) != PAWL_OK) {
+    if (!response_decode(core, body, &response)) {
         link_close(core, link, "malformed message");
         return;
     }

@@ -710,6 +710,24 @@ static void test_frames_that_are_none_close_the_connection(void **state)
     }
 }
 
+static void test_a_malformed_answer_fails_only_its_request(void **state)
+{
+    (void)state;
+    struct rig rig;
+    rig_attach(&rig);
+    ask(&rig, 1, REQUEST_START);
+    ask(&rig, 2, REQUEST_START);
+    buffer_reset(&rig.film);
+
+    const struct msg_response response = {.correlation = rig.correlation[1],
+                                          .answer = BYTES_LITERAL("\x82\xa1k\1")}; /* one pair */
+    hear(&rig, 1, FRAME_RESPONSE, &schema_response, &response);
+    hear_response(&rig, 1, 2, PAWL_OK);
+    expect(&rig, "answer 1 INTERNAL: the node's answer is malformed; the request may have taken "
+                 "effect; please report this\nanswer 2 OK\n");
+    rig_close(&rig);
+}
+
 static void test_slow_dial_does_not_keep_others_from_being_tried(void **state)
 {
     (void)state;
@@ -907,6 +925,7 @@ int main(void)
         cmocka_unit_test(test_refused_greeting_backs_off),
         cmocka_unit_test(test_mute_node_is_closed),
         cmocka_unit_test(test_frames_that_are_none_close_the_connection),
+        cmocka_unit_test(test_a_malformed_answer_fails_only_its_request),
         cmocka_unit_test(test_slow_dial_does_not_keep_others_from_being_tried),
         cmocka_unit_test(test_abandoned_dial_that_succeeds_is_closed),
         cmocka_unit_test(test_second_name_of_a_linked_node_is_closed),
