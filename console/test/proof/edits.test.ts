@@ -304,3 +304,33 @@ test('a past "Send back" shows the values that its person saw', async () => {
   const request = past?.request as Schemas['RequestDetails'];
   expect(asDecided(request, past?.decision?.decidedAt).fields).toMatchObject(changed);
 });
+
+test.each([1, 2])('the form of an item announces an entry, with %i at a time', async (atATime) => {
+  const columns = [kit.field('item'), kit.field('note', 'text', { optional: true })];
+  const review = kit.person(
+    'review',
+    { fields: ['note'] },
+    kit.answer('Approve'),
+    kit.answer('Send back', kit.keeping('entry')),
+  );
+  const loop = kit.each('line', 'lines', kit.person('entry', { fields: ['note'] }), review);
+  const fields = [kit.field('note'), kit.field('lines', 'list', { columns })];
+  const process = kit.processOf(fields, [{ ...loop, atATime } as typeof loop], 'Done');
+  const request = { title: 'Lines', sees: [] };
+  const definition = `lines-${atATime}`;
+  const source = definitionOf({ ...process, request, detailed: true, marked: true }, definition);
+  await cluster.api('POST', `${API}/definitions`, JSON.stringify(source));
+
+  const input = { note: 'Of the request', lines: [{ item: 'desk', note: 'Of the item' }] };
+  const { id } = (await send<Request>('requester', 'requests', { definition, input })) as Request;
+  const open = async (person: Person) => (await send<Task>(person, `tasks/${id}`)) as Task;
+  const data = { note: 'By Ada' };
+  await send('ada', `tasks/${(await open('ada')).id}/complete`, { data });
+  await send('bob', `tasks/${(await open('bob')).id}/complete`, {
+    data: { ...data, answer: 'Send back' },
+  });
+
+  expect(proposalsOf({ task: await open('bob') })).toMatchObject([
+    { field: { name: 'note' }, before: 'Of the item', after: 'By Ada' },
+  ]);
+});

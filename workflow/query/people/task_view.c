@@ -5,9 +5,13 @@
 #include <stdio.h>
 
 #include "proto/value/counted.h"
+#include "workflow/definition/clauses/kind.h"
+#include "workflow/definition/clauses/task.h"
+#include "workflow/definition/definition.h"
 #include "workflow/query/people/directory.h"
 #include "workflow/rows/code/code_row.h"
 #include "workflow/run/decision/sum.h"
+#include "workflow/run/eval/cache.h"
 #include "workflow/run/forms/claim.h"
 #include "workflow/run/forms/task_form.h"
 #include "workflow/run/state/human.h"
@@ -57,6 +61,43 @@ static bool has_discarded_entry(struct bytes record, struct bytes key)
     return false;
 }
 
+/* The task of a block has the name `ID-block`, and the ID has no hyphen. */
+static struct bytes block_id_of(struct bytes name)
+{
+    const uint8_t *hyphen = name.size > 0 ? memchr(name.data, '-', name.size) : NULL;
+    return hyphen != NULL ? bytes_of(name.data, (size_t)(hyphen - name.data)) : name;
+}
+
+/* Finds the record whose fields a form has: that of the innermost loop's item, or else the request.
+ * The designer keeps an item in the $context of its branch, under the ID of the loop's block. */
+static enum pawl_error record_find(struct query *query, const struct open_task *found,
+                                   struct bytes *record_out)
+{
+    const struct query_run *run = &found->run;
+    const struct token_row *token = run->row.tokens.elements, *end = token + run->row.tokens.count;
+    const struct definition *definition;
+    struct bytes name = BYTES_LITERAL("request"), context;
+    uint32_t number = run->row.context;
+
+    TRY(wf_definition_get(query->engine, &query->rows, &run->row, &definition, query->diag));
+    while (token < end && &token->awaited != found->step)
+        token++;
+    assert(token < end);
+
+    const struct task_frame *frames = token->frames.elements;
+    for (size_t i = 0; i < token->frames.count; i++) {
+        const struct task *task = definition->tasks[frames[i].task];
+        if (task_copies_context(task))
+            number = frames[i].context;
+        if (task->kind->has_rounds)
+            name = block_id_of(task->name);
+    }
+
+    TRY(query_value(query, run->id, &run->row.values, number, &context));
+    *record_out = value_map_part(context, name);
+    return PAWL_OK;
+}
+
 /* Adds `x-stored` to the form: the record's own value of each field with a discarded entry. This
  * includes a field that the page hides, because the form would otherwise start with that value. */
 static enum pawl_error stored_values_add(struct query *query, const struct open_task *found,
@@ -65,16 +106,11 @@ static enum pawl_error stored_values_add(struct query *query, const struct open_
     struct buffer *out = query->scratch;
     const struct bytes properties = value_map_part(*form, BYTES_LITERAL("properties"));
     struct node_pair pair;
-    const struct query_run *run = &found->run;
-    struct bytes context;
-
-    /* The form of an item has the item's fields, whose keys can equal those of the record. */
-    const bool is_of_item = node_elements_of(found->step->items).left > 0;
-    if (properties.size == 0 || is_of_item || run_code(&run->row) != NULL)
+    struct bytes record;
+    if (properties.size == 0 || run_code(&found->run.row) != NULL)
         return PAWL_OK;
 
-    TRY(query_value(query, run->id, &run->row.values, run->row.context, &context));
-    const struct bytes record = value_map_part(context, BYTES_LITERAL("request"));
+    TRY(record_find(query, found, &record));
 
     const struct counted values = counted_map(out);
     for (struct node_pairs at = node_pairs_of(properties); node_pair_next(&at, &pair);)
