@@ -398,6 +398,45 @@ static void the_input_of_a_child_stops_the_child(void **)
     }
 }
 
+static void a_setting_of_a_child_stops_the_child(void **)
+{
+    static const char *const settings[] = {"attributes: { a: '${ .index.a }' }",
+                                           "priority: '${ .index.a }'",
+                                           "runLimit: { key: .index.a, each: { running: 1 } }"};
+    for (size_t i = 0; i < COUNT_OF(settings); i++, reset()) {
+        char source[500];
+        snprintf(source, sizeof source,
+                 DRIVER_HEAD("part", "1.0.0", ", metadata: { pawl: { %s } }") DO(WORK("a")),
+                 settings[i]);
+        driver_deploy(source);
+        START(SAFE DO(GUARD(CHILD("c", "part"), "do: [ " NOTICE("caught") " ]")));
+        DISPATCHED("");
+        assert_string_equal(driver_ask(REQUEST_INCIDENTS, &schema_list, &(struct msg_list){},
+                                       "[.incidents[].kind]"),
+                            "[\"doubtful-value\"]");
+        ACCEPTED(CONTROL_CANCEL);
+        STATUS("cancelled");
+    }
+}
+
+static void a_later_limit_on_runs_rejects_a_retry(void **)
+{
+    limit_set("pawl.runs.w", KEYED(".team"));
+    START(PLAIN DO(WORK("a")));
+    DISPATCHED("a");
+    step_fail("/a", 400);
+    STATUS("faulted");
+
+    limit_set("pawl.runs.w", KEYED(".text"));
+    assert_int_equal(CONTROL(CONTROL_RETRY), PAWL_E_INVALID);
+    assert_non_null(strstr(driven.decision.diag.text, "needs a large member"));
+    DISPATCHED("");
+
+    limit_set("pawl.runs.w", KEYED(".team"));
+    ACCEPTED(CONTROL_RETRY);
+    DISPATCHED("a");
+}
+
 #define LOOK          "$context.index.a == 1"
 #define SLOW          TASK("slow", "wait: PT1H, timeout: { after: PT1S }")
 #define OUTER(tasks)  TASK("outer", "try: [ " tasks " ], catch: { do: [ " NOTICE("outside") " ] }")
@@ -539,6 +578,8 @@ int main(void)
         CASE(a_later_limit_on_runs_holds_a_waiting_run),
         CASE(the_input_of_a_workflow_stops_it),
         CASE(the_input_of_a_child_stops_the_child),
+        CASE(a_setting_of_a_child_stops_the_child),
+        CASE(a_later_limit_on_runs_rejects_a_retry),
         CASE(a_catch_stops_after_any_error),
         CASE(a_corrected_catch_gets_the_next_timeout),
         CASE(the_retry_policy_of_a_compensation_stops),

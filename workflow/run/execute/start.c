@@ -461,7 +461,10 @@ static enum pawl_error setting_check(struct decide *decide, struct run *run, con
         return error;
     if (run->reliving != NULL) /* the original has started without it */
         return PAWL_OK;
-    return wf_start_is_unattended(decide, run) ? setting_hold(decide, run, setting) : error;
+    const bool is_held = decide->fault.large != NULL ? wf_start_stops_at_large(run)
+                                                     : wf_start_is_unattended(decide, run);
+    decide->fault.large = NULL;
+    return is_held ? setting_hold(decide, run, setting) : error;
 }
 
 enum pawl_error wf_run_enter(struct decide *decide, struct run *run)
@@ -469,6 +472,7 @@ enum pawl_error wf_run_enter(struct decide *decide, struct run *run)
     struct bytes input = start_of(decide)->input.size > 0 ? start_of(decide)->input : value_null;
     TRY(wf_value_receive(decide, run, input, &run->row.input));
     TRY(wf_search_begin(decide));
+    decide->fault.large = NULL;
     TRY(setting_check(decide, run, "attributes",
                       wf_attributes_give(decide, run, input, start_of(decide)->attributes)));
     TRY(setting_check(decide, run, "priority",

@@ -75,7 +75,8 @@ static enum pawl_error input_reject(struct decide *decide, const struct claim *c
     const char *result = "gives another value";
     struct bytes text;
     if (claim->outcome == NULL && !has_begun(claim->run) &&
-        (rule == INPUT_OPTIONAL || wf_start_is_unattended(decide, claim->run)))
+        (rule == INPUT_OPTIONAL || wf_start_is_unattended(decide, claim->run) ||
+         (claim->large_path.size > 0 && wf_start_stops_at_large(claim->run))))
         return wf_start_hold(decide, claim->run,
                              (struct doubt){.check = DOUBT_UNFIT_INPUT,
                                             .expression = utf8_cut(expression, 80),

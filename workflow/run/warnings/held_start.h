@@ -14,6 +14,13 @@
  * the error. */
 bool wf_start_is_unattended(const struct decide *decide, const struct run *run);
 
+/* The same for a look inside a large member, which also stops an awaited child, because no `catch`
+ * may see it (large_member.h). */
+static inline bool wf_start_stops_at_large(const struct run *run)
+{
+    return !run->has_caller;
+}
+
 /* Stops a run that has not begun before its first task. */
 MUST_USE enum pawl_error wf_start_hold(struct decide *decide, struct run *run, struct doubt doubt);
 
