@@ -47,7 +47,8 @@ static bool is_as_expected(const struct row *row)
     assert_int_equal(definition_lint((struct definition_text){.source = bytes_string(text)},
                                      task_kinds, &arena, &found, &definition),
                      PAWL_OK);
-    bool is_right = found.error_count == 0;
+    const bool is_assignment = row->warning != NULL && strstr(row->warning, "'=") != NULL;
+    bool is_right = found.error_count == is_assignment;
     for (size_t i = 0; i < found.count; i++) {
         const struct finding *finding = &found.finding[i];
         count += !is_incidental(finding);

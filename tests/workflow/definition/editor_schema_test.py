@@ -66,7 +66,7 @@ def unwarned_options(pawl, schema):
         json.dump(document, file)
         file.flush()
         answer = subprocess.run([pawl, "def", "lint", "-o", "json", file.name],
-                                capture_output=True, text=True, check=True)
+                                capture_output=True, text=True, check=False)  # some are errors
     warned = [finding["message"].split("'")[1] for finding in json.loads(answer.stdout)]
     return collections.Counter(own + tasks) - collections.Counter(warned)
 

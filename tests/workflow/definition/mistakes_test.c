@@ -128,7 +128,7 @@ static void test_programs(void **state)
         {"shell: { command: 'ls ${ { all: \"-a\" }[.mode] } ${ $workflow.id }' }", SILENT, ""},
         {"script: { language: js, code: 'f(${ tojson })' }", SILENT, ""},
         {"shell: { command: echo, arguments: [ a ] }", SILENT, ""},
-        {"shell: { command: echo | wc, arguments: [ a ] }", WARNING, "ignores its arguments"},
+        {"shell: { command: echo | wc, arguments: [ a ] }", ERROR, "ignores its arguments"},
         {"shell: { command: '${ $authorization.scheme }' }", ERROR, "stay in the connector"},
         {"shell: { command: 'echo ${HOME:-/}' }", ERROR, "write ${ \"${NAME}\" }"},
         {"script: { language: js, code: 'f(`${user.name}`)' }", ERROR, "for a literal ${NAME}"},

@@ -97,7 +97,14 @@ static void test_a_try_cannot_repeat_a_child(void **state)
         {DO(TASK("t", TRY_(CHILD, RETRY(0)))), CLEAN, CLEAN, ""},
         {DO(TASK("t", TRY_(STEP, RETRY(1) ", do: [" CHILD "]")) CHILD), CLEAN, CLEAN, ""},
         {DO(TASK("t", TRY_(TASK("c", RUN("kid", ", await: false")) STEP, RETRY(1)))), WARNING,
-         WARNING, advice},
+         LINT_ERROR, advice},
+        {DO(TASK("t",
+                 TRY_(TASK("c", RUN("kid",
+                                    ", await: false") ", if: $context.sent != true, "
+                                                      "export: { as: '$context + { sent: true }' }")
+                          STEP,
+                      RETRY(1)))),
+         WARNING, WARNING, advice},
         {DO(TASK("t", TRY_(CHILD, "then: t"))), WARNING, WARNING, advice},
     };
     (void)state;
@@ -116,6 +123,38 @@ static void test_constructs_without_effect_are_errors(void **state)
          LINT_ERROR, LINT_ERROR, "is lost"},
         {DO(TASK("t", TRY_(STEP, "do: [" STEP "]") PAUSE)), WARNING, WARNING, "never pauses"},
         {DO(TASK("w", "wait: PT2M" MINUTE)), WARNING, WARNING, "can never complete"},
+    };
+    (void)state;
+    ROWS_CHECK(rows);
+}
+
+static void test_a_guard_or_a_compensation_must_have_an_effect(void **state)
+{
+#define PAID(clause)                                                                               \
+    TASK("s", "switch: [ { ok: { when: .approved, then: a } }" clause " ], then: a") STEP
+#define BOOKED TASK("b", "call: b" PAWL("compensate: { call: undo }"))
+#define BACK   "do: [" TASK("u", "call: pawl.compensate") "]"
+#define SHELL(command)                                                                             \
+    TASK("a",                                                                                      \
+         "run: { shell: { command: '" command "', arguments: [x] } }" PAWL("atMostOnce: false"))
+#define BARRIER(type)                                                                              \
+    TASK("a", "call: " type ", with: { sql: select 1 }" PAWL(                                      \
+                  "compensate: { call: sql.db, with: { sql: select 2, barrier: true } }"))
+    static const struct example rows[] = {
+        {DO(TASK("a", "call: a, if: .approved = true")), LINT_ERROR, LINT_ERROR, "'=' assigns"},
+        {DO(PAID("")), WARNING, LINT_ERROR, "decides nothing"},
+        {DO(PAID(", { other: { then: a } }")), WARNING, WARNING, "decides nothing"},
+        {DO(PAID(", { other: { then: end } }")), CLEAN, CLEAN, ""},
+        {DO(BOOKED TASK("t", TRY_(STEP, BACK))), LINT_ERROR, LINT_ERROR, "compensates nothing"},
+        {DO(TASK("t", TRY_(BOOKED STEP, BACK))), CLEAN, CLEAN, ""},
+        {DO(TASK("a", "call: a, metadata: { atMostOnce: true }")), LINT_ERROR, LINT_ERROR,
+         "has no effect"},
+        {DO(TASK("a", "call: a, metadata: { commit: 4f14038 }")), WARNING, WARNING,
+         "has no effect"},
+        {DO(SHELL("cd old; rm -r")), WARNING, LINT_ERROR, "ignores its arguments"},
+        {DO(SHELL("cd old; rm -r \"$1\"")), CLEAN, CLEAN, ""},
+        {DO(BARRIER("sql.other")), LINT_ERROR, LINT_ERROR, "always skips"},
+        {DO(BARRIER("sql.db")), CLEAN, CLEAN, ""},
     };
     (void)state;
     ROWS_CHECK(rows);
@@ -344,6 +383,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_try_cannot_repeat_a_child),
         cmocka_unit_test(test_constructs_without_effect_are_errors),
+        cmocka_unit_test(test_a_guard_or_a_compensation_must_have_an_effect),
         cmocka_unit_test(test_only_steps_need_no_timeout),
         cmocka_unit_test(test_a_write_must_state_whether_it_can_repeat),
         cmocka_unit_test(test_a_retry_must_not_repeat_completed_work),

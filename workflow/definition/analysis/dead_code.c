@@ -54,6 +54,7 @@ static enum pawl_error assignment_check(struct compile *compile, struct bytes ma
     TRY(compile_warn(compile, value_member(map, key),
                      FINDING(compile, ASSIGNMENT_IN_CONDITION, named_string("key", key)),
                      "'%s' is always true, because '=' assigns; compare with '=='", key));
+    compile_mark_blocking(compile, true);
     return PAWL_OK;
 }
 

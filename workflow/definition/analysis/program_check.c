@@ -123,9 +123,11 @@ static enum pawl_error command_check(struct compile *compile, struct bytes progr
     if (!node_get(program, "arguments", &arguments) || may_get_arguments(command) ||
         (node_elements_of(arguments).left == 0 && node_pairs_of(arguments).left == 0))
         return PAWL_OK;
-    return compile_warn(compile, node_key(program, "arguments"), REASON(IGNORED_ARGUMENTS),
-                        "the command ignores its arguments: the shell gets them as $1, $2 and so "
-                        "on; add \"$@\" to the command to pass them on");
+    TRY(compile_warn(compile, node_key(program, "arguments"), REASON(IGNORED_ARGUMENTS),
+                     "the command ignores its arguments: the shell gets them as $1, $2 and so "
+                     "on; add \"$@\" to the command to pass them on"));
+    compile_mark_blocking(compile, command.size > 0 && !compile->definition->is_standard);
+    return PAWL_OK;
 }
 
 enum pawl_error program_check(struct compile *compile, const struct task *task)

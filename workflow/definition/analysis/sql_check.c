@@ -171,6 +171,9 @@ static enum pawl_error barrier_check(struct compile *compile, const struct task 
                          "this barrier always skips the compensation, because '%.*s' is read-only "
                          "and stores no key; remove 'barrier'",
                          TEXT_OF(task->name)));
+    else
+        return PAWL_OK;
+    compile_mark_blocking(compile, true);
     return PAWL_OK;
 }
 

@@ -410,6 +410,17 @@ static const char *const task_option_names[] = {
     "harmless",    "keep",           "onFault",     "priority", "record",   "since",
     "signalsOnly", "tolerate",       "until",       NULL};
 
+/* A run is unsafe without these, and no author is likely to have own metadata of such a name. */
+static bool is_protective(const char *option)
+{
+    static const char *const names[] = {"atMostOnce", "compensate", "compensateOn",
+                                        "runBy",      "runLimit",   "signalsOnly"};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        if (strcmp(option, names[i]) == 0)
+            return true;
+    return false;
+}
+
 static enum pawl_error stray_options_find(struct compile *compile, struct bytes owner,
                                           const char *const *names)
 {
@@ -424,6 +435,7 @@ static enum pawl_error stray_options_find(struct compile *compile, struct bytes 
                          "'%s' has no effect directly under 'metadata'; put it under "
                          "metadata.pawl, or rename it if it is your own",
                          *names));
+        compile_mark_blocking(compile, is_protective(*names));
     }
     return PAWL_OK;
 }

@@ -340,9 +340,10 @@ static enum pawl_error request_check(const struct attempt *attempt, const struct
     return PAWL_OK;
 }
 
-static enum pawl_error child_check(struct compile *compile, const struct task *repeating,
+static enum pawl_error child_check(const struct attempt *attempt, const struct task *repeating,
                                    const struct task *task)
 {
+    struct compile *compile = attempt->compile;
     if (task->kind != &task_subflow)
         return PAWL_OK;
     if (task->awaits_child || try_can_fail_after(compile, repeating, task)) {
@@ -354,6 +355,13 @@ static enum pawl_error child_check(struct compile *compile, const struct task *r
                          "let the child retry its own steps",
                          TEXT_OF(repeating->name), TEXT_OF(task->name)));
         compile_mark_code(compile);
+
+        /* A jump back can be a loop that needs a new child. */
+        compile_mark_blocking(compile, !compile->definition->is_standard &&
+                                           attempt->repeating != NULL &&
+                                           task_is_tried_by(task, attempt->repeating) &&
+                                           try_can_fail_after(compile, attempt->repeating, task) &&
+                                           !may_be_skipped(attempt, task));
     }
     return PAWL_OK;
 }
@@ -370,11 +378,6 @@ enum pawl_error retries_check(struct compile *compile, struct arena *arena)
         const struct task *task = compile->tasks[i];
         if (task->asks_person)
             TRY(pause_check(compile, task));
-        /* The outermost `try` that repeats covers those inside it. */
-        if (restarting != NULL && task_is_tried_by(task, restarting))
-            TRY(child_check(compile, restarting, task));
-        else if (can_retry(compile, task) || catch_jumps_back(compile, task))
-            restarting = task;
         /* A jump gives the steps new keys, so it cannot confuse the items of a loop. */
         if (attempt.repeating != NULL && task_is_tried_by(task, attempt.repeating)) {
             guards_note(&attempt, task);
@@ -388,6 +391,11 @@ enum pawl_error retries_check(struct compile *compile, struct arena *arena)
             exports_collect(&attempt);
             list_follow(&attempt, task->first, &data);
         }
+        /* The outermost `try` that repeats covers those inside it. */
+        if (restarting != NULL && task_is_tried_by(task, restarting))
+            TRY(child_check(&attempt, restarting, task));
+        else if (can_retry(compile, task) || catch_jumps_back(compile, task))
+            restarting = task;
     }
     return PAWL_OK;
 }

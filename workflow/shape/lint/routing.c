@@ -1,6 +1,7 @@
 #include "workflow/shape/lint/routing.h"
 
 #include "proto/reasons/reasons.h"
+#include "workflow/definition/read/blocks.h"
 #include "workflow/tasks/kinds.h"
 #include "workflow/tasks/specs.h"
 
@@ -89,6 +90,12 @@ static enum pawl_error decision_check(struct compile *compile, const struct task
                          ? ", and if none does; add a default case that leads elsewhere"
                          : "; give one case another 'then'"));
     compile_mark_code(compile);
+
+    /* Without a default, the task that a case was to guard runs anyway. The designer generates
+     * such a switch for a branch without blocks. */
+    compile_mark_blocking(compile, count > spec->count && target != 0 &&
+                                       !compile->definition->is_standard &&
+                                       !definition_is_designed(compile->definition));
     return PAWL_OK;
 }
 
@@ -128,6 +135,7 @@ static enum pawl_error compensation_scope_check(struct compile *compile, const s
                      TEXT_OF(task->name), TEXT_OF(scope->name), TEXT_OF(missed->name),
                      TEXT_OF(scope->name)));
     compile_mark_code(compile);
+    compile_mark_blocking(compile, !definition_is_designed(compile->definition));
     return PAWL_OK;
 }
 
