@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "proto/base/arena_take.h"
+#include "proto/base/suggestion.h"
 #include "proto/value/counted.h"
 
 enum { ID_DIGITS = 16 };
@@ -22,6 +23,11 @@ const struct doubt_rule *doubt_rule(enum doubt_check check)
     assert(check > DOUBT_NONE && check < DOUBT_CHECK_COUNT);
 
     return &rules[check];
+}
+
+bool text_spells_false(struct bytes text)
+{
+    return word_is(text, "false");
 }
 
 enum pawl_error doubts_add(struct doubts *doubts, const struct doubt *doubt, struct arena *arena)

@@ -57,6 +57,10 @@ static inline bool doubt_is_about_result(enum doubt_check check)
            check == DOUBT_UNCERTAIN_HEADER;
 }
 
+/* As a condition, such a string fails DOUBT_TEXT_CONDITION. Others that may mean the same, such as
+ * "no" and "0", are also codes and IDs, whose presence a condition can test. */
+bool text_spells_false(struct bytes text);
+
 /* Every text may be empty. Only `expression` never contains data. */
 struct doubt {
     enum doubt_check check;

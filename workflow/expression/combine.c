@@ -82,6 +82,9 @@ static enum doubt_check order_check(const struct work *work, enum operation oper
     if (numeric_strings_compare(&left, &right, &order))
         return order_fits(operation, order) != datum_is_truthy(result) ? DOUBT_TEXT_ORDER
                                                                        : DOUBT_NONE;
+    if (timestamps_compare(&left, &right, &order))
+        return order_fits(operation, order) != datum_is_truthy(result) ? DOUBT_TIME_ORDER
+                                                                       : DOUBT_NONE;
     return work->failed_check; /* among the elements of two containers */
 }
 

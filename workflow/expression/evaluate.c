@@ -5,6 +5,7 @@
 #include "workflow/expression/data/large.h"
 #include "workflow/expression/data/number.h"
 #include "workflow/expression/data/paths.h"
+#include "workflow/expression/data/suspicion.h"
 #include "workflow/expression/machine.h"
 
 static enum turn go(struct machine *machine, const struct node *node)
@@ -270,10 +271,9 @@ static enum turn choose_limit(struct machine *machine, const struct node *node, 
 enum turn machine_choose(struct machine *machine, const struct node *node, struct item value,
                          struct item input)
 {
-    const bool is_true = datum_is_truthy(value.value);
     if (node->kind == NODE_IF) {
         machine->item = input;
-        return go(machine, node->child[is_true ? 1 : 2]);
+        return go(machine, node->child[condition_holds(machine->work, node, value.value) ? 1 : 2]);
     }
     if (node->kind == NODE_BIND)
         return choose_bind(machine, node, value.value, input);
@@ -281,7 +281,7 @@ enum turn machine_choose(struct machine *machine, const struct node *node, struc
         return choose_limit(machine, node, value.value, input);
     if (node->kind == NODE_REDUCE || node->kind == NODE_FOREACH)
         return choose_fold(machine, node, value, input);
-    return choose_truth(machine, node, is_true, input);
+    return choose_truth(machine, node, condition_holds(machine->work, node, value.value), input);
 }
 
 static enum turn evaluate_alternative(struct machine *machine, const struct node *node)

@@ -247,6 +247,8 @@ static void suspicion_explain(struct work *work, const struct expression *expres
         const bool can_have_comment = memchr(trimmed.text.data, '#', trimmed.text.size) != NULL;
         if (expression->text.size <= QUOTE_BYTES && !can_have_comment)
             doubt->fix = fix_make(work->arena, &trimmed, &edit, 1);
+    } else if (doubt->check == DOUBT_TEXT_CONDITION || doubt->check == DOUBT_TIME_ORDER) {
+        subject_set(work, expression, node, doubt);
     } else if (node->kind == NODE_OPERATE) {
         subject_set(work, expression, node, doubt);
         operands_explain(work, expression, suspicion, doubt);

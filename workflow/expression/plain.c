@@ -1,5 +1,6 @@
 /* Plain nodes: one output, evaluated directly. The recursion follows the program's nesting, which
  * is bounded. */
+#include "workflow/expression/data/suspicion.h"
 #include "workflow/expression/machine.h"
 
 static bool plain_pipe(struct machine *machine, const struct node *node,
@@ -21,10 +22,10 @@ static bool plain_truth(struct machine *machine, const struct node *node,
     struct datum side;
     if (!plain_evaluate(machine, node->child[0], environment, input, &side))
         return false;
-    if (datum_is_truthy(side) != (node->kind == NODE_OR) &&
+    if (condition_holds(machine->work, node, side) != (node->kind == NODE_OR) &&
         !plain_evaluate(machine, node->child[1], environment, input, &side))
         return false;
-    *output_out = datum_bool(datum_is_truthy(side));
+    *output_out = datum_bool(condition_holds(machine->work, node, side));
     return true;
 }
 
@@ -35,7 +36,8 @@ static bool plain_if(struct machine *machine, const struct node *node,
     struct datum condition;
     if (!plain_evaluate(machine, node->child[0], environment, input, &condition))
         return false;
-    const struct node *branch = node->child[datum_is_truthy(condition) ? 1 : 2];
+    const struct node *branch =
+        node->child[condition_holds(machine->work, node, condition) ? 1 : 2];
     return plain_evaluate(machine, branch, environment, input, output_out);
 }
 

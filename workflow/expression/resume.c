@@ -181,7 +181,8 @@ enum turn machine_deliver(struct machine *machine)
         machine->environment = frame->environment;
         return machine_choose(machine, frame->node, machine->item, frame->item);
     case FRAME_TRUTH:
-        machine->item.value = datum_bool(datum_is_truthy(machine->item.value));
+        machine->item.value =
+            datum_bool(condition_holds(machine->work, frame->node, machine->item.value));
         return TURN_DELIVER;
     case FRAME_UNTRACKED:
         machine->item.path = &path_broken;

@@ -198,6 +198,13 @@ enum pawl_error rule_condition_evaluate(struct rule_run *run, const struct expre
     evaluation_init(&evaluation, run, data, checking, diag);
     TRY(single_evaluate(&evaluation, condition, true, "; in 'if', use any or all", &value));
 
+    struct bytes text;
+    if (evaluation.context.doubts != NULL && value_string(value, &text) && text_spells_false(text))
+        return doubt_fail(
+            &evaluation,
+            (struct doubt){.check = DOUBT_TEXT_CONDITION,
+                           .expression = expression_quote(condition, evaluation.context.arena)},
+            "");
     *holds_out = is_true(value);
     return PAWL_OK;
 }

@@ -420,6 +420,7 @@ static void test_a_doubtful_value_gets_503_and_is_explained_in_the_log(void **st
     static const char *const cases[][2] = {
         {IF(".total > 1000"), "as in '(.total | tonumber) > 1000'"},
         {IF(".missing > 1 or .total > \"10.00\""), "compared as text"},
+        {IF(".total > \"\" | not | tostring"), "is the string 'false'"},
         {IF(".lines[].n == 1"), "use any or all"},
         {START("input: '${ .total + .total }'"), "joins their text"},
         {START("input: '${ .missing < 1 }'"), "as in '.missing? < 1'"},

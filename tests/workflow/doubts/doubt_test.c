@@ -259,6 +259,35 @@ static void a_design_does_not_stop_for_an_optional_field(void **state)
     STOPPED();
 }
 
+static void a_condition_that_is_the_string_false_stops(void **state)
+{
+    (void)state;
+    steps_start_with(SAFE DO(TASK("a", "call: work, if: 'false'")
+                                 TASK("b", "call: work, if: .approved") WORK("c")),
+                     "{ \"approved\": \"false\" }");
+    STOPPED();
+    SAYS("is the string 'false'");
+    DISPATCHED("");
+
+    ACCEPT();
+    DISPATCHED("b");
+}
+
+static void an_author_accepts_the_text_order_of_timestamps(void **state)
+{
+#define IN_TIME "call: work, if: '$workflow.input | .paid <= .due'"
+    (void)state;
+    steps_start_with(
+        SAFE DO(TASK("a", IN_TIME ", metadata: { lint: { accept: { timestamp-as-text: local } } }")
+                    TASK("b", IN_TIME)),
+        "{ \"paid\": \"2027-01-31T20:00:00-08:00\", \"due\": \"2027-02-01T00:00:00Z\" }");
+    DISPATCHED("a");
+    step_complete("/a");
+    STOPPED();
+    SAYS("fromdate");
+    DISPATCHED("");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -279,6 +308,8 @@ int main(void)
         CASE(a_drain_ends_the_incident_of_a_losing_branch),
         CASE(a_winner_ends_its_race_before_its_merge_stops_it),
         CASE(a_design_does_not_stop_for_an_optional_field),
+        CASE(a_condition_that_is_the_string_false_stops),
+        CASE(an_author_accepts_the_text_order_of_timestamps),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -14,7 +14,8 @@
 static const char data[] =
     "{\"big\": \"1000.00\", \"small\": \"250.00\", \"one\": \"1.0\", \"n\": 3, \"name\": \"a/b\", "
     "\"none\": null, \"empty\": \"\", \"list\": [\"9\", \"10\"], \"rows\": [{\"v\": \"9\"}, "
-    "{\"v\": \"10\"}]}";
+    "{\"v\": \"10\"}], \"off\": \"False\", \"on\": \"true\", \"country\": \"no\", "
+    "\"berlin\": \"2027-03-01T09:30:00+01:00\", \"london\": \"2027-03-01T09:00:00Z\"}";
 
 enum { ONLY_EVALUATED = -1 };
 
@@ -90,6 +91,46 @@ static void sums_and_products_need_numbers(void **state)
     DOUBTS(".list[] # a comment", "second-output");
 }
 
+static void timestamps_need_the_order_of_their_times(void **state)
+{
+    (void)state;
+    DOUBTS(".berlin < .london", "time-order");
+    DOUBTS(".berlin >= .london", "time-order");
+    DOUBTS("[.berlin, .london] | max", "time-order");
+    DOUBTS("[{ at: .berlin }, { at: .london }] | min_by(.at)", "time-order");
+
+    DOUBTS("(.berlin | fromdate) < (.london | fromdate)", "");
+    DOUBTS(".berlin < \"2027-03-02T00:00:00Z\"", "");
+    DOUBTS("[.berlin, \"2027-03-02T00:00:00Z\"] | max", "");
+    DOUBTS("\"2027-03-01T09:00:00.500Z\" <= .london", "");
+    DOUBTS(".berlin > \"2027-03-01T09:00\"", ""); /* a local time */
+}
+
+static void no_condition_is_the_string_false(void **state)
+{
+    static const char *const programs[] = {"if .off then 1 else 2 end",
+                                           "if (.off, empty) then 1 else 2 end",
+                                           "[.off] | map(select(.))",
+                                           ".off and .on",
+                                           ".on and .off",
+                                           ".none or (.off, empty)",
+                                           "(.off, empty) or .none",
+                                           ".off | not",
+                                           "[.on, .off] | all",
+                                           "[.none, .off] | any",
+                                           "any(.off; .)"};
+    (void)state;
+
+    for (size_t i = 0; i < sizeof programs / sizeof *programs; i++)
+        DOUBTS(programs[i], "text-condition");
+
+    DOUBTS("if .off | ascii_downcase | toboolean then 1 else 2 end", "");
+    DOUBTS(".off != null and .on and .country", "");
+    DOUBTS(".off // \"true\"", "");
+    DOUBTS("[.on, .off] | any", "");
+    DOUBTS("with_entries(.) | map_values(values) | [paths, tostream] | length", "");
+}
+
 static void right_programs_have_no_doubts(void **state)
 {
     static const char *const programs[] = {".none < 1",
@@ -162,6 +203,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(comparisons_need_one_type_and_a_value),
         cmocka_unit_test(sums_and_products_need_numbers),
+        cmocka_unit_test(timestamps_need_the_order_of_their_times),
+        cmocka_unit_test(no_condition_is_the_string_false),
         cmocka_unit_test(right_programs_have_no_doubts),
         cmocka_unit_test(a_result_is_checked_for_its_use),
     };

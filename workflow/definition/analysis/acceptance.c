@@ -184,7 +184,9 @@ const char *run_acceptance_name(enum run_acceptance acceptance)
                                         [ACCEPT_STRING_ORDER] = "string-order",
                                         [ACCEPT_COMMIT_TOO_NARROW] = "commit-too-narrow",
                                         [ACCEPT_PASSED_COMMIT] = "passed-commit",
-                                        [ACCEPT_RACING_EXPORT] = "racing-export"};
+                                        [ACCEPT_RACING_EXPORT] = "racing-export",
+                                        [ACCEPT_TIMESTAMP_AS_TEXT] = "timestamp-as-text",
+                                        [ACCEPT_ABANDONED_COMPENSATION] = "abandoned-compensation"};
     return names[acceptance];
 }
 
@@ -298,6 +300,10 @@ static void run_acceptances_mark(const struct compile *compile, bool *is_used)
             (task->is_committing_step && !task->commits_workflow))
             (void)acceptance_search_run(&search, task);
 
+        search.wanted = ACCEPT_ABANDONED_COMPENSATION;
+        if (task->awaits_child)
+            (void)acceptance_search_run(&search, task);
+
         search.wanted = ACCEPT_PASSED_COMMIT;
         if (bytes_equal(value_map_string(task->source, BYTES_LITERAL("call")),
                         BYTES_LITERAL("pawl.compensate")))
@@ -313,12 +319,15 @@ static void run_acceptances_mark(const struct compile *compile, bool *is_used)
         (void)acceptance_search_run(&search, compile->tasks[i]);
     }
 
-    search.wanted = ACCEPT_STRING_ORDER;
     for (size_t i = 0; i < compile->site_count; i++) {
         const struct expression_site *site = &compile->sites[i];
-        if (expression_needs_numbers(site->expression))
-            (void)acceptance_search_run(&search,
-                                        site->task != NULL ? site->task : compile->tasks[0]);
+        const struct task *task = site->task != NULL ? site->task : compile->tasks[0];
+        if (!expression_needs_numbers(site->expression))
+            continue;
+        search.wanted = ACCEPT_STRING_ORDER;
+        (void)acceptance_search_run(&search, task);
+        search.wanted = ACCEPT_TIMESTAMP_AS_TEXT;
+        (void)acceptance_search_run(&search, task);
     }
 }
 

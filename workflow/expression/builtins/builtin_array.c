@@ -87,8 +87,12 @@ static bool find_truth(struct work *work, struct datum input, bool wanted, bool 
     if (!opened_container(work, input, &input))
         return false;
     uint32_t i = 0;
-    while (i < input.size && datum_is_truthy(element(input, i)) != wanted)
-        i++;
+    for (; i < input.size; i++) {
+        if (datum_spells_false(element(input, i)))
+            work->failed_check = DOUBT_TEXT_CONDITION;
+        if (datum_is_truthy(element(input, i)) == wanted)
+            break;
+    }
     *is_found_out = i < input.size;
     return work_charge_elements(work, i);
 }
@@ -227,18 +231,19 @@ static struct datum key_value(struct datum key)
     return is_wrapped ? key.items->at[0] : key;
 }
 
-/* Returns whether the best key is a numeric string, and another is better as a number. */
-static bool has_better_number(struct datum keys, uint32_t best, bool is_greatest)
+typedef bool (*text_comparison)(const struct datum *a, const struct datum *b, int *order_out);
+
+/* Returns whether the best key is a string, and another is better by what the strings stand for. */
+static bool has_better(struct datum keys, uint32_t best, bool is_greatest, text_comparison compare)
 {
     const struct datum chosen = key_value(keys.items->at[best]);
-    if (!is_numeric_string(&chosen))
+    if (chosen.kind != DATUM_STRING)
         return false;
 
     for (uint32_t i = 0; i < keys.size; i++) {
         const struct datum other = key_value(keys.items->at[i]);
         int order;
-        if (numeric_strings_compare(&other, &chosen, &order) &&
-            (is_greatest ? order > 0 : order < 0))
+        if (compare(&chosen, &other, &order) && (is_greatest ? order < 0 : order > 0))
             return true;
     }
     return false;
@@ -258,8 +263,10 @@ static bool extreme(struct work *work, struct datum input, struct datum keys, bo
         if (is_greatest ? order >= 0 : order < 0)
             best = i;
     }
-    if (input.size > 1 && has_better_number(keys, best, is_greatest))
+    if (input.size > 1 && has_better(keys, best, is_greatest, numeric_strings_compare))
         work->failed_check = DOUBT_TEXT_ORDER;
+    if (input.size > 1 && has_better(keys, best, is_greatest, timestamps_compare))
+        work->failed_check = DOUBT_TIME_ORDER;
     *output_out = input.size > 0 ? input.items->at[best] : datum_null();
     return true;
 }

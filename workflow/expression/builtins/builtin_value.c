@@ -4,6 +4,7 @@
 #include "workflow/expression/data/failure.h"
 #include "workflow/expression/data/large.h"
 #include "workflow/expression/data/number.h"
+#include "workflow/expression/data/suspicion.h"
 
 bool value_type(struct work *work, struct datum input, const struct datum *arguments,
                 struct datum *output_out)
@@ -16,7 +17,9 @@ bool value_type(struct work *work, struct datum input, const struct datum *argum
 bool value_not(struct work *work, struct datum input, const struct datum *arguments,
                struct datum *output_out)
 {
-    (void)work, (void)arguments;
+    (void)arguments;
+    if (datum_spells_false(input))
+        work->failed_check = DOUBT_TEXT_CONDITION;
     *output_out = datum_bool(!datum_is_truthy(input));
     return true;
 }

@@ -1,6 +1,7 @@
 #include "workflow/expression/data/numeric_string.h"
 
 #include "workflow/expression/data/datum.h"
+#include "workflow/time/timestamp.h"
 
 /* Longer strings are not looked at, because this work is not charged. Longer exponents occur only
  * in identifiers, such as the hexadecimal "12e4567". */
@@ -114,4 +115,21 @@ bool numeric_strings_compare(const struct datum *a, const struct datum *b, int *
         *order_out = left.sign * bytes_compare(bytes_of(left.digits, left.digit_count),
                                                bytes_of(right.digits, right.digit_count));
     return true;
+}
+
+static bool instant_parse(const struct datum *datum, uint64_t *us_out)
+{
+    return datum->kind == DATUM_STRING && datum->size <= NUMERIC_BYTES_MAX &&
+           timestamp_parse_instant(datum_bytes(*datum), us_out) == NULL;
+}
+
+bool timestamps_compare(const struct datum *a, const struct datum *b, int *order_out)
+{
+    enum { SECOND_US = 1000 * 1000 };
+    uint64_t left_us, right_us;
+    if (!instant_parse(a, &left_us) || !instant_parse(b, &right_us))
+        return false;
+
+    *order_out = (left_us >= right_us + SECOND_US) - (right_us >= left_us + SECOND_US);
+    return *order_out != 0;
 }

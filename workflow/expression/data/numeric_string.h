@@ -11,5 +11,8 @@ bool is_numeric_string(const struct datum *datum);
 bool is_numeric_string_with_number(const struct datum *a, const struct datum *b);
 /* Orders two such strings exactly, by their values. Returns false if one is something else. */
 bool numeric_strings_compare(const struct datum *a, const struct datum *b, int *order_out);
+/* The same for two timestamps with offsets. It also returns false if they are less than a second
+ * apart, because `todate` drops the fraction, and the order of the text is then as good. */
+bool timestamps_compare(const struct datum *a, const struct datum *b, int *order_out);
 
 #endif

@@ -58,4 +58,17 @@ const struct absence *absence_find(const struct work *work, const struct node *n
 /* Notes that the node has failed the check, unless it has before. */
 void suspicion_note(struct work *work, enum doubt_check check, struct suspicion suspicion);
 
+static inline bool datum_spells_false(struct datum datum)
+{
+    return datum.kind == DATUM_STRING && text_spells_false(datum_bytes(datum));
+}
+
+/* Returns whether a value that the node tests is true. */
+static inline bool condition_holds(struct work *work, const struct node *node, struct datum value)
+{
+    if (datum_spells_false(value))
+        suspicion_note(work, DOUBT_TEXT_CONDITION, (struct suspicion){.node = node});
+    return datum_is_truthy(value);
+}
+
 #endif

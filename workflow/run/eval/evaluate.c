@@ -356,6 +356,11 @@ static enum pawl_error series_get(struct decide *decide, struct run *run, const 
     return error;
 }
 
+static bool is_watched(const struct decide *decide, const struct place *place)
+{
+    return place->token == decide->watch.token && place->frame != NULL;
+}
+
 static enum pawl_error doubts_raise(struct decide *decide, struct run *run,
                                     const struct place *place, struct doubts doubts)
 {
@@ -436,14 +441,13 @@ static enum pawl_error evaluate_deferring(struct decide *decide, struct run *run
     struct bytes variables[EXPRESSION_SLOTS_MAX]; /* only those that it names */
     bool is_large = has_large_dot(place);
     TRY(variables_get(decide, run, place, expression, variables, &is_large));
-    const bool is_watched = place->token == decide->watch.token && place->frame != NULL;
     struct doubts doubts = {NULL, 0};
     bool has_traced_null = false;
     struct bytes large_path = {NULL, 0};
     struct evaluation asked = {.expression = expression,
                                .input = place->dot,
                                .variables = variables,
-                               .doubts = is_watched ? &doubts : NULL,
+                               .doubts = is_watched(decide, place) ? &doubts : NULL,
                                .has_traced_null = &has_traced_null,
                                .large_path = &large_path,
                                .compares_handles = place->is_merge};
@@ -498,6 +502,11 @@ enum pawl_error wf_evaluate_truth(struct decide *decide, struct run *run, const 
     TRY(evaluate(decide, run, place, expression, &value));
     struct value_cursor cursor = value_cursor_of(value);
     TRY(value_next(&cursor, &head));
+    if (head.kind == VALUE_STRING && text_spells_false(head.bytes) && is_watched(decide, place))
+        TRY(wf_doubt_raise(
+            decide, run, wf_run_task(run, place->frame),
+            (struct doubt){.check = DOUBT_TEXT_CONDITION,
+                           .expression = expression_quote(expression, decide->arena)}));
     *truth_out = head.kind != VALUE_NULL && (head.kind != VALUE_BOOL || head.boolean);
     return PAWL_OK;
 }

@@ -18,13 +18,15 @@ static bool author_accepts(const struct run *run, const struct task *task, enum 
 }
 
 /* The designer refers only to fields that exist, so in a design without marks, a missing value is
- * an optional one. In every design, the & of a formula is a sum of two texts. */
+ * an optional one. In every design, the & of a formula is a sum of two texts, and a text is a
+ * condition only to test whether it was entered. */
 static bool designer_accepts(const struct run *run, enum doubt_check check)
 {
     const bool is_missing = check == DOUBT_MISSING_VALUE || check == DOUBT_MISSING_OPERAND;
 
     return definition_is_designed(run->definition) &&
-           (check == DOUBT_TEXT_SUM || (is_missing && !design_has_marks(run->definition)));
+           (check == DOUBT_TEXT_SUM || check == DOUBT_TEXT_CONDITION ||
+            (is_missing && !design_has_marks(run->definition)));
 }
 
 /* The operations of a function share one task, and their names can be data. Their types tell them
