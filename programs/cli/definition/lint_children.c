@@ -5,7 +5,6 @@
 #include "programs/common/shell/text_file.h"
 #include "proto/base/limits.h"
 #include "proto/text/yaml.h"
-#include "workflow/definition/analysis/acceptance.h"
 #include "workflow/definition/commits/committing_step.h"
 #include "workflow/definition/read/version.h"
 
@@ -118,9 +117,8 @@ enum pawl_error lint_children_check(struct lint_children *files, struct bytes so
 
     for (uint32_t i = 1; i < definition->task_count; i++) {
         const struct task *call = definition->tasks[i];
-        const struct task *work =
-            call->awaits_child ? uncommitted_work_find(definition, call) : NULL;
-        if (work == NULL || task_accepts(definition, call, ACCEPT_COMMIT_TOO_NARROW))
+        const struct task *other = child_commit_conflict_find(definition, call);
+        if (other == NULL)
             continue;
 
         if (files->children == NULL)
@@ -128,14 +126,14 @@ enum pawl_error lint_children_check(struct lint_children *files, struct bytes so
         if (!child_commits(files, call))
             continue;
 
-        const struct definition_warning narrow =
-            narrow_child_describe(findings->arena, definition, call, work);
-        struct finding *finding = finding_new(findings, PAWL_E_INVALID, narrow.reason);
+        const struct definition_warning conflict =
+            child_commit_conflict_describe(findings->arena, definition, call, other);
+        struct finding *finding = finding_new(findings, PAWL_E_INVALID, conflict.reason);
         if (finding == NULL)
             return PAWL_E_NO_MEMORY;
-        finding->diag = narrow.diag;
+        finding->diag = conflict.diag;
         finding->is_blocking = true;
-        finding->code = run_acceptance_name(ACCEPT_COMMIT_TOO_NARROW);
+        finding->code = (const char *)conflict.reason.name.data; /* a literal of the table */
         position_find(source, document, call, &finding->diag);
         findings_sort(findings);
     }

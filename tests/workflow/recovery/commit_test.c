@@ -693,6 +693,24 @@ static void test_a_parent_of_a_committing_child_does_not_deploy(void **state)
     driver_deploy(SAFE_HEAD("w", "4.0.0") DO(FEE SEND));
 }
 
+static void test_a_committing_child_in_a_race_does_not_deploy(void **state)
+{
+#define NAP TASK("nap", "wait: PT1H")
+    (void)state;
+    driver_deploy(DELIVERY);
+    driver_deploy(SAFE_HEAD("d", "1.0.0") DO(SAGA("hold")));
+
+    driver_assert_rejected(SAFE DO(RACE(SEND CHILD("again", "c"))), "'send' loses the race 'race'");
+    driver_assert_rejected(SAFE DO(RACE(NAP BLOCK("late", FORK(WORK("a") SEND)))),
+                           "loses the race");
+    driver_deploy(SAFE DO(RACE(NAP CHILD("send", "d")) SEND));
+    driver_deploy(NEXT DO(TASK("race", "fork: { compete: true, branches: [ " SEND NAP " ] }, "
+                                       "metadata: { pawl: { background: [ nap ] } }")));
+    driver_deploy(SAFE_HEAD("w", "3.0.0") DO(RACE(
+        NAP TASK("send", "run: { workflow: { namespace: test, name: c, version: latest } }, "
+                         "metadata: { lint: { accept: { abandoned-compensation: samples } } }"))));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -740,6 +758,7 @@ int main(void)
         AT(test_a_reusable_task_that_fails_after_a_write_asks, 1),
         CASE(test_a_narrow_commit_does_not_deploy),
         CASE(test_a_parent_of_a_committing_child_does_not_deploy),
+        CASE(test_a_committing_child_in_a_race_does_not_deploy),
         CASE(test_unsafe_combinations_are_rejected),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

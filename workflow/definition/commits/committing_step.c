@@ -5,6 +5,12 @@
 #include "proto/reasons/reasons.h"
 #include "workflow/definition/analysis/acceptance.h"
 #include "workflow/definition/calls/reads.h"
+#include "workflow/definition/read/background.h"
+
+/* Returns a task before `step` whose compensation is still pending after it, unless that task
+ * accepts `commit-too-narrow`. Otherwise returns NULL. */
+static const struct task *uncommitted_work_find(const struct definition *definition,
+                                                const struct task *step);
 
 static bool contains(const struct task *outer, uint32_t index)
 {
@@ -299,8 +305,8 @@ static bool is_committed_by(struct task *const *tasks, uint32_t work, const stru
     return false;
 }
 
-const struct task *uncommitted_work_find(const struct definition *definition,
-                                         const struct task *step)
+static const struct task *uncommitted_work_find(const struct definition *definition,
+                                                const struct task *step)
 {
     struct task *const *tasks = definition->tasks;
     for (uint32_t i = 1; i < step->index; i++)
@@ -367,9 +373,52 @@ bool document_has_committing_step(struct bytes node)
     return false;
 }
 
-struct definition_warning narrow_child_describe(struct arena *arena,
-                                                const struct definition *definition,
-                                                const struct task *call, const struct task *work)
+/* Returns the innermost race around the task in which another branch can win, or NULL. */
+static const struct task *lost_race_find(struct task *const *tasks, const struct task *inner)
+{
+    for (; inner->owner != 0; inner = tasks[inner->owner]) {
+        const struct task *race = tasks[inner->owner];
+        for (uint32_t i = race->index + 1; is_race(race) && i <= race->last; i = tasks[i]->last + 1)
+            if (i != inner->index && !branch_is_background(race, tasks[i]))
+                return race;
+    }
+    return NULL;
+}
+
+const struct task *child_commit_conflict_find(const struct definition *definition,
+                                              const struct task *call)
+{
+    if (!call->awaits_child)
+        return NULL;
+
+    const struct task *work = uncommitted_work_find(definition, call);
+    if (work != NULL && !task_accepts(definition, call, ACCEPT_COMMIT_TOO_NARROW))
+        return work;
+
+    /* A run lists a committing step that has lost. It may have finished before a child commits. */
+    const struct task *race = lost_race_find(definition->tasks, call);
+    return race != NULL && !task_accepts(definition, call, ACCEPT_ABANDONED_COMPENSATION) ? race
+                                                                                          : NULL;
+}
+
+static struct definition_warning lost_child_describe(struct arena *arena, const struct task *call,
+                                                     const struct task *race)
+{
+    struct definition_warning finding = {.reason = REASON_WITH(arena, ABANDONED_COMPENSATION,
+                                                               named_text("task", race->name),
+                                                               named_text("step", call->name))};
+    (void)diag_fail(&finding.diag, PAWL_E_INVALID,
+                    "a step of the child '%.*s' can commit although '%.*s' loses the race '%.*s'; "
+                    "move that step behind the race; otherwise accept 'abandoned-compensation' in "
+                    "metadata.lint",
+                    TEXT_OF(workflow_run_by(call)), TEXT_OF(call->name), TEXT_OF(race->name));
+    return finding;
+}
+
+static struct definition_warning narrow_child_describe(struct arena *arena,
+                                                       const struct definition *definition,
+                                                       const struct task *call,
+                                                       const struct task *work)
 {
     struct definition_warning finding = {
         .reason = REASON_WITH(arena, COMMIT_TOO_NARROW, named_text("task", call->name),
@@ -383,4 +432,14 @@ struct definition_warning narrow_child_describe(struct arena *arena,
                         : "set 'commit: workflow' on that step and on",
                     TEXT_OF(call->name));
     return finding;
+}
+
+struct definition_warning child_commit_conflict_describe(struct arena *arena,
+                                                         const struct definition *definition,
+                                                         const struct task *call,
+                                                         const struct task *other)
+{
+    return contains(other, call->index) && is_race(other)
+               ? lost_child_describe(arena, call, other)
+               : narrow_child_describe(arena, definition, call, other);
 }

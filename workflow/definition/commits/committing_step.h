@@ -17,10 +17,6 @@ MUST_USE enum pawl_error narrow_commits_find(struct compile *compile);
 bool task_precedes(struct task *const *tasks, uint32_t earlier, uint32_t later);
 /* Returns the innermost task that contains both. */
 const struct task *task_around(struct task *const *tasks, uint32_t one, uint32_t other);
-/* Returns a task before `step` whose compensation is still pending after it, unless that task
- * accepts `commit-too-narrow`. Otherwise returns NULL. */
-const struct task *uncommitted_work_find(const struct definition *definition,
-                                         const struct task *step);
 /* Returns a task with an effect, from index `first` on, that follows `step` in the same iteration
  * of any loop around it, or NULL. */
 const struct task *dropped_step_find(struct task *const *tasks, const struct task *step,
@@ -28,9 +24,14 @@ const struct task *dropped_step_find(struct task *const *tasks, const struct tas
 
 /* Searches the value of a document, because compiling it would be expensive. */
 bool document_has_committing_step(struct bytes node);
-/* Describes the call of such a child, after which a cancel still compensates `work`. */
-struct definition_warning narrow_child_describe(struct arena *arena,
-                                                const struct definition *definition,
-                                                const struct task *call, const struct task *work);
+/* Returns the task that makes the call of such a child wrong: earlier work that a cancel still
+ * compensates, or a race that the child can lose. Returns NULL if the call accepts that. */
+const struct task *child_commit_conflict_find(const struct definition *definition,
+                                              const struct task *call);
+/* Describes that conflict. The reason is also the name of its acceptance. */
+struct definition_warning child_commit_conflict_describe(struct arena *arena,
+                                                         const struct definition *definition,
+                                                         const struct task *call,
+                                                         const struct task *other);
 
 #endif

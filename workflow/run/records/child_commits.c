@@ -1,7 +1,6 @@
 #include "workflow/run/records/child_commits.h"
 
 #include "proto/reasons/reasons.h"
-#include "workflow/definition/analysis/acceptance.h"
 #include "workflow/definition/commits/committing_step.h"
 #include "workflow/run/execute/child.h"
 
@@ -26,9 +25,8 @@ enum pawl_error wf_child_commits_check(struct decide *decide, const struct defin
 
     for (uint32_t i = 1, count = 0; i < definition->task_count && count < CHILDREN_READ_MAX; i++) {
         const struct task *call = definition->tasks[i];
-        const struct task *work =
-            call->awaits_child ? uncommitted_work_find(definition, call) : NULL;
-        if (work == NULL || task_accepts(definition, call, ACCEPT_COMMIT_TOO_NARROW))
+        const struct task *other = child_commit_conflict_find(definition, call);
+        if (other == NULL)
             continue;
 
         /* The deployer may have no permission to read another namespace. */
@@ -45,11 +43,11 @@ enum pawl_error wf_child_commits_check(struct decide *decide, const struct defin
         if (error == PAWL_E_NOT_FOUND || !document_has_committing_step(row.value))
             continue;
 
-        const struct definition_warning narrow =
-            narrow_child_describe(decide->arena, definition, call, work);
-        decide->decision->diag = narrow.diag;
+        const struct definition_warning conflict =
+            child_commit_conflict_describe(decide->arena, definition, call, other);
+        decide->decision->diag = conflict.diag;
         decide->decision->reason = REASON_WITH(decide->arena, DEFINITION_REJECTED,
-                                               named_text("finding", narrow.reason.name));
+                                               named_text("finding", conflict.reason.name));
         return PAWL_E_INVALID;
     }
     return PAWL_OK;

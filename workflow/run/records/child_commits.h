@@ -4,7 +4,8 @@
 
 #include "workflow/run/eval/run.h"
 
-/* Rejects a new version if a cancel can reverse work that precedes the call of such a child. */
+/* Rejects a new version if a cancel can reverse work that precedes the call of such a child, or if
+ * that child can lose a race. */
 MUST_USE enum pawl_error wf_child_commits_check(struct decide *decide,
                                                 const struct definition *definition);
 
