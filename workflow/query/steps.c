@@ -56,7 +56,9 @@ static enum pawl_error type_add(struct query *query, struct page *page)
     struct bytes key = {};
     for (size_t i = 0, found; i < TABLES; i++) {
         TRY(view->scan(view->self, tables[i], page->begin, page->end, 1, &firsts[i], &found));
-        if (found > 0 && (key.size == 0 || bytes_compare(firsts[i].key, key) < 0))
+        if (found == 0)
+            firsts[i] = (struct row){}; /* The scan can have left a deleted row there. */
+        else if (key.size == 0 || bytes_compare(firsts[i].key, key) < 0)
             key = firsts[i].key;
     }
     page->is_done = key.size == 0;

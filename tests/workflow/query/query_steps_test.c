@@ -37,9 +37,16 @@ static void wait_for(struct queue *queue, const char *namespace_name, const char
 static enum pawl_error scan(void *self, enum row_table table, struct bytes begin, struct bytes end,
                             size_t row_max, struct row *rows_out, size_t *count_out)
 {
-    const struct queue *queue = self;
+    struct queue *queue = self;
     size_t count = 0;
     assert_true(table == TABLE_READY || table == TABLE_SET_ASIDE);
+    /* A real view can leave a deleted row in a slot that it does not count. */
+    if (table == TABLE_SET_ASIDE && queue->count > 0) {
+        const struct bytes name = bytes_of(queue->keys[0].data, sizeof "east\0pack" - 1);
+        const struct ready_place deleted = {.priority = PRIORITY_USUAL, .ready_us = 1000000};
+        rows_out[0].key = key_ready(&queue->arena, name, bytes_of(NULL, 0), &deleted);
+    }
+
     for (size_t i = 0; table == TABLE_READY && i < queue->count && count < row_max; i++)
         if (bytes_compare(queue->keys[i], begin) >= 0 &&
             (end.data == NULL || bytes_compare(queue->keys[i], end) < 0))
