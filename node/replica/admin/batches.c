@@ -56,7 +56,7 @@ static void look_soon(struct partition *partition)
 {
     struct batches *batches = &partition->batches;
     forget_found(batches);
-    partition->commands.has_batch_request = false;
+    batches->seen_request_count = partition->commands.batch_request_count;
     batches->wanted_index = raft_last_index(partition->raft) + partition->commands.batch_count;
     batches->due_us = partition->replica->now_us;
     flush_want(partition, batches->wanted_index);
@@ -88,8 +88,8 @@ static bool are_all_taken(const struct partition *partition)
 static bool is_request_unseen(const struct partition *partition)
 {
     const struct batches *batches = &partition->batches;
-    return partition->commands.has_batch_request && batches->found == NULL &&
-           !batches->is_under_way;
+    return batches->seen_request_count != partition->commands.batch_request_count &&
+           batches->found == NULL && !batches->is_under_way;
 }
 
 static void look(struct partition *partition)
@@ -111,7 +111,7 @@ void batches_due(struct partition *partition)
     if (!role_decides(partition)) {
         forget_found(batches);
         batches->wanted_index = 0;
-        partition->commands.has_batch_request = false;
+        batches->seen_request_count = partition->commands.batch_request_count;
         return;
     }
     if (batches->found != NULL && !are_all_taken(partition))

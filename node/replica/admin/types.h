@@ -88,6 +88,7 @@ struct batches {
     uint64_t due_us;    /* when it looks again, if it has found nothing */
     uint64_t
         wanted_index; /* it looks once the store has this entry: the last step is up to there */
+    uint64_t seen_request_count; /* the part of `batch_request_count` that a search has followed */
 };
 
 #endif

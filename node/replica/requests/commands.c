@@ -308,7 +308,7 @@ static bool conclude(struct partition *partition, const struct command *command,
             dispatch_type_waits(partition->dispatch, command->type, decision->more_us);
     }
     if (payload_bytes > 0 && command->kind == CMD_BATCH)
-        partition->commands.has_batch_request = true;
+        partition->commands.batch_request_count++;
     if (payload_bytes > 0)
         timers_note_entry(partition, command->kind, outcome->index, payload_bytes);
     if (payload_bytes > 0)

@@ -86,9 +86,9 @@ struct commands {
     size_t batch_count, batch_capacity;
     struct waiting_list waiting;
     uint64_t decision_count, rejection_count;
-    uint32_t level;          /* the cluster version of the last decision */
-    uint64_t level_since_us; /* the time of this node's first decision at that version */
-    bool has_batch_request;  /* a CMD_BATCH is decided, and batches_due has yet to react */
+    uint32_t level;               /* the cluster version of the last decision */
+    uint64_t level_since_us;      /* the time of this node's first decision at that version */
+    uint64_t batch_request_count; /* decided commands of the kind CMD_BATCH */
 };
 
 struct computing {
