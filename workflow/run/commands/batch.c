@@ -367,9 +367,9 @@ static enum pawl_error archive_check(struct decide *decide, const struct batch_r
         control->checks_archive || decide->context->level < LEVEL_WHOLE_ERASURES)
         return PAWL_OK;
     return option_reject(decide, "onlyThese",
-                         "this namespace archives its workflows, and only pawl batch delete can "
-                         "search the archive; run that on a node, or set 'onlyThese' if archived "
-                         "workflows may stay");
+                         "this namespace archives its workflows, and only the command line can "
+                         "search the archive; delete them with it on a node, or set 'onlyThese' "
+                         "if archived workflows may stay");
 }
 
 static enum pawl_error batch_store(struct decide *decide, struct batch *batch)
