@@ -51,7 +51,7 @@ static void quoting_advance(struct quoting *quoting, struct bytes literal)
 static bool is_between_quotes(struct bytes text, size_t begin, size_t end)
 {
     return begin > 0 && end < text.size && text.data[begin - 1] == text.data[end] &&
-           memchr("'\"`", text.data[end], 3) != NULL;
+           (text.data[end] == '\'' || text.data[end] == '"' || text.data[end] == '`');
 }
 
 /* `written` includes the braces. */
