@@ -114,7 +114,7 @@ static void a_fork_that_takes_over_the_compensations_asks_too(void **)
 
 static void more_forks_than_a_header_lists_are_remembered(void **)
 {
-    char id[16];
+    char id[32];
     steps_start(SAFE DO(SAGA("a") TASK("later", "wait: PT1H")));
     step_complete("/a/");
     for (int i = 0; i < 20; i++) {
