@@ -1,4 +1,6 @@
 // A Temporal.Duration equals its milliseconds, wherever it is accepted.
+import 'temporal-polyfill/global'; // Some builds of Node.js 26, such as conda-forge's, lack Temporal.
+
 import { expect, test, vi } from 'vitest';
 
 import { Client as FetchClient } from '../dist/fetch.js';

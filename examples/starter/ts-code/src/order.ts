@@ -44,13 +44,13 @@ const ship = step(
 );
 export const steps = [reserve, charge, ship];
 export const approved = signal('approved');
-const approvalTime = Temporal.Duration.from({ days: 2 });
+const approvalTimeMs = 2 * 24 * 60 * 60 * 1000;
 
 // The function is replayed, so effects and clocks belong in steps.
 export const order = workflow('order', '1.0.0', async (ctx, cart: Cart) => {
   await reserve(cart.item);
   await charge(cart.amount);
-  if (cart.amount > 40 && (await approved({ timeoutMs: approvalTime })) === undefined) {
+  if (cart.amount > 40 && (await approved({ timeoutMs: approvalTimeMs })) === undefined) {
     await ctx.compensate();
     return { expired: true };
   }
