@@ -20,9 +20,9 @@
     <!-- The tests need pawl on the PATH, so only the profile "check" runs them. -->
     <maven.test.skip>true</maven.test.skip>
     <!-- An application gets the release of its Spring Boot instead, as the shop's tests do. -->
-    <jackson.version>3.3.0</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <!-- Its BOM selects the libraries that are used with Spring, which are tested together. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
   </properties>
 
   <dependencyManagement>
@@ -44,7 +44,7 @@
       <dependency>
         <groupId>io.opentelemetry</groupId>
         <artifactId>opentelemetry-bom</artifactId>
-        <version>1.68.0</version>
+        <version>1.69.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
