@@ -130,7 +130,9 @@ def test_the_sdks_and_licences_are_there_and_no_path_of_the_toolchain(test: Test
     sdk = tree / 'share/pawl/sdk'
     assert run(sys.executable, '-c', 'import pawl; print(pawl.__version__)', env={
         'PYTHONPATH': str(sdk / f'python/pawl_sdk-{VERSION}-py3-none-any.whl')}) == f'{VERSION}\n'
-    assert 'dist/testing.js' in run('tar', '-tf', sdk / f'typescript/pawl-sdk-{VERSION}.tgz')
+    packed = sdk / f'typescript/pawl-sdk-{VERSION}.tgz'
+    assert 'dist/testing.js' in run('tar', '-tf', packed)
+    assert '"scripts"' not in run('tar', '-xOf', packed, 'package/package.json')
     assert 'Client.class' in run('jar', '-tf', next(sdk.rglob(f'pawl-{VERSION}.jar')))
     run('go', 'vet', './...', cwd=sdk / 'go')
     assert 'librdkafka 2.' in (tree / 'share/doc/pawl/licenses/INDEX').read_text()
