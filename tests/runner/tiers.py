@@ -44,7 +44,15 @@ def _browser(name: str, *arguments: str) -> Job:
                suite=Suite.BROWSER)
 
 
+def _vitest(name: str, *arguments: str) -> Job:
+    return Job(name, Lane.COMPUTING,
+               f'{_CONSOLE} test -- --reporter=default --reporter=junit --outputFile={REPORT}',
+               ('build-sim', 'build-console', 'build-manual'), arguments=arguments)
+
+
 _CONSOLE = 'NO_COLOR=1 npm --prefix console run -s'
+# These repeat the designer's features on random designs and edits.
+_PROOFS = ('test/proof/', 'src/designer/edit/properties.test.ts')
 _WEB = ('build-console', 'build-manual', 'build-typescript')
 _SDKS = ('sdk-libraries', 'pack-sdks')
 _TOOLS = ('install-integration',)
@@ -78,10 +86,8 @@ JOBS = {job.name: job for job in (
     _pytest('first-sdk-cases', 'sim', 'tests/sdk', needs=('build-sdks',), workers=3),
     _browser('first-browser', '--grep', '@first'),
     _ctest('ctest', 'sim', f"-LE '{_NOT_QUICK}' -E ^architecture_"),
-    Job('console-unit', Lane.COMPUTING,
-        f'{_CONSOLE} test -- --reporter=default --reporter=junit --outputFile={REPORT}',
-        ('build-sim', 'build-console', 'build-manual')),
-    _ctest('seeds', 'sim', '-L seeds', 'nice '),
+    _vitest('console-unit', *(f'--exclude={path}*' for path in _PROOFS)),
+    _ctest('seeds', 'sim', '-L seeds -LE heavy', 'nice '),
 
     _pytest('more-cases', 'sim', *CASE_FOLDERS, needs=_WEB),
     _pytest('more-sdk-cases', 'sim', 'tests/sdk', needs=_SDKS),
@@ -90,6 +96,7 @@ JOBS = {job.name: job for job in (
     Job('go-race', Lane.COMPUTING, 'scripts/build-sdks --race', ('build-sim',)),
     Job('console-lint', Lane.SERIAL, f'{_CONSOLE} lint && {_CONSOLE} typecheck',
         ('build-console',)),
+    _vitest('console-proofs', *_PROOFS),
     Job('completeness', Lane.SERIAL, 'python3 tests/runner/completeness.py', ('build-console',)),
     _ctest('asan-quick', 'dev', f"-LE '{_NOT_QUICK}|plain'"),
     _pytest('asan-leader-kill', 'dev', 'tests/process/cluster/test_order.py', workers=0),
@@ -150,7 +157,7 @@ FIRST = ('collect', 'first-cases', 'sdk-unit', 'first-sdk-cases', 'first-browser
          'ctest', 'seeds')
 GATE = ('style-rules', 'linters', 'layering', 'sdk-lint', 'console-lint', 'completeness',
         'more-cases', 'more-sdk-cases', 'last-compat', 'heavy-ctest', 'asan-quick',
-        'asan-leader-kill', 'go-race')
+        'asan-leader-kill', 'go-race', 'console-proofs')
 
 
 def _alone(*names: str) -> dict[str, tuple[str, ...]]:

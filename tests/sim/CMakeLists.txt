@@ -38,11 +38,11 @@ pawl_test(checkers_test SOURCES check/checkers_test.c
 # sim_test(NAME LABEL ARGUMENT...)
 function(sim_test name label)
   add_test(NAME sim_${name} COMMAND sim ${ARGN})
-  set_tests_properties(sim_${name} PROPERTIES LABELS ${label} TIMEOUT 3600)
+  set_tests_properties(sim_${name} PROPERTIES LABELS "${label}" TIMEOUT 3600)
 endfunction()
 
 sim_test(failing_seeds seeds --seed-file ${CMAKE_CURRENT_SOURCE_DIR}/failing_seeds.txt)
-sim_test(seeds_from_1 seeds --seeds 30 --from 1)
+sim_test(seeds_from_1 "seeds;heavy" --seeds 30 --from 1)
 sim_test(seeds_all_workloads seeds --seeds 3 --from 1 --with all --without overflow)
 sim_test(seeds_overflow search --seeds 20 --from 1 --with overflow)
 # A batch of 200 or more also checks that every kind of fault occurs.
@@ -59,6 +59,6 @@ set_tests_properties(sim_seeds_all_workloads PROPERTIES
 
 if(PAWL_MUTANTS)
   add_test(NAME sim_tools COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools_test.sh $<TARGET_FILE:sim>)
-  set_tests_properties(sim_tools PROPERTIES LABELS seeds TIMEOUT 1800)
+  set_tests_properties(sim_tools PROPERTIES LABELS "seeds;heavy" TIMEOUT 1800)
 endif()
 pawl_mutants(sim sim)

@@ -59,12 +59,16 @@ def rules():
 @pytest.mark.quick
 def test_every_alert_is_tested_and_has_a_runbook_entry():
     tests = [RULES.replace('.yaml', suffix) for suffix in ('_test.yaml', '_week_test.yaml')]
-    subprocess.run([PROMTOOL, 'test', 'rules', *tests], check=True)
+    subprocess.run([PROMTOOL, 'test', 'rules', tests[1]], check=True)  # the quicker of the two
     names = [rule['alert'] for rule in rules()]
     assert re.findall(r'^### (.*)', read('docs/operating/alerts.md'), re.MULTILINE) == names
     assert set(re.findall(r'alertname="(\w+)"', ''.join(map(read, tests)))) == set(names)
     for rule in rules():
         assert rule['annotations']['runbook'].endswith('#' + rule['alert'].lower())
+
+
+def test_the_alerts_fire_at_their_thresholds():
+    subprocess.run([PROMTOOL, 'test', 'rules', RULES.replace('.yaml', '_test.yaml')], check=True)
 
 
 def case_durations_span_a_failover(test):
