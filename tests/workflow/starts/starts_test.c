@@ -351,6 +351,65 @@ static void a_time_before_a_restore_is_held_however_recent(void **state)
     DISPATCHED("a");
 }
 
+/* Deploys a schedule, and restores the cluster that long afterwards. */
+static void restore_after(const char *source, uint64_t ms)
+{
+    uint8_t restored[8];
+    steps_deploy(source);
+    driven.now_us += ms * 1000;
+    be64_put(restored, driven.now_us);
+    world_put(&driven, TABLE_META, META_RESTORED_AT, bytes_of(restored, sizeof restored));
+    driver_advance_ms(1);
+    DISPATCHED("");
+    assert_doubt(newest(), "\"late-start\"");
+}
+
+#define HOURLY(options)                                                                            \
+    HEAD_WITH("w", "1.0.0", "schedule: { catchUp: PT6H" options " }")                              \
+    "schedule: { every: PT1H }\n" DO(WORK("a"))
+
+static void catch_up_holds_every_time_before_a_restore(void **)
+{
+    restore_after(HOURLY(""), 2 * HOUR_MS + 1000);
+    const char *held = newest();
+    driver_advance_ms(HOUR_MS);
+    DISPATCHED("a");
+    assert_string_equal(counts(), "[3,0]");
+
+    CONTROL_OF(held, CONTROL_RETRY, .accepts_doubt = true);
+    DISPATCHED("a");
+}
+
+static void a_held_catch_up_blocks_no_later_time(void **)
+{
+    restore_after(HOURLY(", overlap: skip"), 2 * HOUR_MS + 1000);
+    const char *held = newest();
+    driver_advance_ms(HOUR_MS);
+    DISPATCHED("a");
+    assert_status(held, "\"cancelled\"");
+}
+
+/* The held run gets no answer, ends before the next time, or outlasts it. */
+static void a_restore_holds_one_run_of_an_after_schedule(void **state)
+{
+    restore_after(SAFE "schedule: { after: PT1H }\n" DO(WORK("a")), 3 * HOUR_MS);
+    const char *held = newest();
+    if (steps_position(state) > 0) {
+        CONTROL_OF(held, CONTROL_RETRY, .accepts_doubt = true);
+        driver_advance_ms(steps_position(state) == 1 ? HOUR_MS / 2 : 2 * HOUR_MS);
+        DISPATCHED("a");
+        step_complete("/a/");
+    }
+
+    driver_advance_ms(HOUR_MS - 10);
+    DISPATCHED("");
+    driver_advance_ms(10);
+    DISPATCHED("a");
+    assert_status(held, steps_position(state) == 0 ? "\"cancelled\"" : "\"completed\"");
+    driver_advance_ms(2 * HOUR_MS);
+    assert_string_equal(counts(), "[2,0]");
+}
+
 static void the_next_time_cancels_a_held_run(void **state)
 {
     static const char *const sources[] = {
@@ -408,6 +467,9 @@ int main()
         AT_EACH_POSITION(a_stated_catch_up_decides_alone),
         CASE(a_late_run_waits_for_an_answer),
         AT_EACH_POSITION(a_time_before_a_restore_is_held_however_recent),
+        CASE(catch_up_holds_every_time_before_a_restore),
+        CASE(a_held_catch_up_blocks_no_later_time),
+        AT_EACH_POSITION(a_restore_holds_one_run_of_an_after_schedule),
         AT_EACH_POSITION(the_next_time_cancels_a_held_run),
         CASE(a_late_function_begins_when_it_is_accepted),
         AT_EACH_POSITION(a_time_waits_for_a_quota_until_the_next_one),

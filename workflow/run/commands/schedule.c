@@ -4,9 +4,9 @@
  * interval it goes on as it was.
  * 2. Each time, and each event, has a workflow id and a request id of its own: nothing begins twice
  * for it.
- * 3. Without `catchUp`, the newest time starts however late it is. Its run is held if the time
- * precedes a restore, whose backup may be older than an earlier run for that time, and after more
- * than an hour in any case. A time waits for a quota until the next one is due. What was missed is
+ * 3. A run is held if its time precedes a restore, whose backup may be older than an earlier run
+ * for that time. Without `catchUp`, the newest time starts however late it is, and is also held
+ * after more than an hour. A time waits for a quota until the next one is due. What was missed is
  * counted, and begun only by a backfill.
  * 4. A client can give a definition further schedules, each with a key. Such a row has its own
  * settings, and looks up the latest release at each start, so a deployment touches none of them.
@@ -420,7 +420,7 @@ static enum pawl_error hold_find(struct decide *decide, const struct plan *plan,
     const uint64_t now_us = decide->context->now_us;
     struct bytes restored;
     *is_held_out = false;
-    if (!starts_newest(decide, plan))
+    if (decide->context->level < LEVEL_KEPT_STARTS)
         return PAWL_OK;
 
     const enum pawl_error error =
@@ -431,9 +431,15 @@ static enum pawl_error hold_find(struct decide *decide, const struct plan *plan,
         return PAWL_E_CORRUPT;
 
     const uint64_t restored_us = error == PAWL_OK ? be64_get(restored.data) : 0;
-    *is_held_out =
-        now_us > due_us + UNHELD_LATE_US_MAX || (due_us <= restored_us && restored_us <= now_us);
+    *is_held_out = (starts_newest(decide, plan) && now_us > due_us + UNHELD_LATE_US_MAX) ||
+                   (due_us <= restored_us && restored_us <= now_us);
     return PAWL_OK;
+}
+
+/* With `catchUp`, every time counts, so its held run stays unless it would block the next time. */
+static bool supersedes_held_run(const struct schedule *schedule)
+{
+    return !schedule->has_catch_up || schedule->skips || schedule->kind == SCHEDULE_AFTER;
 }
 
 /* Starts the run of a time, lets the time wait for a quota, or counts it as missed. */
@@ -452,18 +458,35 @@ static enum pawl_error time_serve(struct decide *decide, struct plan *plan, uint
         return plan->row.deferred_us != 0 ? PAWL_OK
                                           : missed_count(decide, plan, refusal, 1, overlaps);
 
-    if (is_held)
+    if (is_held && supersedes_held_run(plan->schedule))
         plan->row.late_run = plan->row.last_run;
     return plan->schedule->kind != SCHEDULE_AFTER ? served_add(decide, plan, due_us) : PAWL_OK;
 }
 
-/* With `after`, the next time follows the end of the run, or the time that has had none. */
+/* With `after`, the next time follows the end of the run, or the time that has had none. A held
+ * run counts as none, or it would stop the schedule until an operator answers. */
 static enum pawl_error after_arm(struct decide *decide, struct plan *plan)
 {
     bool is_open;
     TRY(wf_schedule_is_running(decide, &plan->row, &is_open));
+    const bool waits = is_open && id128_is_none(plan->row.late_run);
     return wf_schedule_arm(decide, &plan->place, &plan->row,
-                           is_open ? 0 : decide->context->now_us + plan->row.interval_us);
+                           waits ? 0 : decide->context->now_us + plan->row.interval_us);
+}
+
+/* An operator has answered the held run, so the next time follows its end after all. */
+static enum pawl_error after_resume(struct decide *decide, struct plan *plan)
+{
+    struct run_row last = {};
+    const enum pawl_error error = find_header(&decide->changes, plan->row.last_run, &last);
+    if (error != PAWL_E_NOT_FOUND)
+        TRY(error);
+
+    const uint64_t end_us = last.ended_us + plan->row.interval_us;
+    const uint64_t soon_us = decide->context->now_us + 1; /* not the timer that has just fired */
+    const bool is_open = error == PAWL_OK && run_status_is_open(last.status);
+    return wf_schedule_arm(decide, &plan->place, &plan->row,
+                           is_open ? 0 : (end_us > soon_us ? end_us : soon_us));
 }
 
 /* The time has come. What is due much later than it should be is passed over, at once. */
@@ -481,7 +504,11 @@ static enum pawl_error time_take(struct decide *decide, struct plan *plan, uint6
         return wf_schedule_arm(decide, &plan->place, &plan->row, next_us(plan, oldest_us));
     }
 
+    const bool was_held = !id128_is_none(plan->row.late_run) && !plan->row.is_paused;
     TRY(superseded_find(decide, plan));
+    if (is_after && was_held && id128_is_none(plan->superseded))
+        return after_resume(decide, plan);
+
     TRY(time_serve(decide, plan, due_us));
     return is_after ? after_arm(decide, plan)
                     : wf_schedule_arm(decide, &plan->place, &plan->row, next_us(plan, due_us));
