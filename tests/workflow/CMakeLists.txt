@@ -136,6 +136,8 @@ pawl_test(workflow_commit_test SOURCES recovery/commit_test.c recovery/steps.c s
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_irrevocable_test SOURCES recovery/irrevocable_test.c recovery/steps.c
   support/driver.c ROOMS workflow LIBRARIES support_workflow)
+pawl_test(workflow_lost_commit_test SOURCES recovery/lost_commit_test.c recovery/steps.c
+  support/driver.c ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_outcomes_test SOURCES recovery/outcomes_test.c recovery/steps.c support/driver.c
   ROOMS workflow LIBRARIES support_workflow)
 pawl_test(workflow_position_test SOURCES recovery/position_test.c recovery/steps.c support/driver.c

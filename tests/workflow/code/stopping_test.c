@@ -276,6 +276,71 @@ static void an_older_cluster_does_not_wait(void **state)
     assert_json(count_of("w", "child-stopped"), "0");
 }
 
+/* ---- children that commit ---- */
+
+#define LISTED "[.status, (.unknownSteps[]? | .cause)]"
+
+static void committing_part_deploy(void)
+{
+    driver_deploy(DRIVER_HEAD("part", "2.0.0", "") //
+                  "do: [ { ship: { call: work, metadata: { pawl: { commit: true } } } } ]\n");
+}
+
+static void a_cancelled_child_that_commits_is_listed(void **)
+{
+    committing_part_deploy();
+    child_then(CANCEL(1) RETURN(0));
+    step_complete("/ship/");
+    SHOWS("w", LISTED, "['completed','abandoned']");
+}
+
+static void a_completed_loser_that_has_committed_is_listed(void **)
+{
+    committing_part_deploy();
+    turn("w", START CHILD(1, ""), "");
+    step_complete("/ship/");
+    turn("w", RESULT(1) CHILD(2, ""), "");
+    step_complete("/ship/");
+    turn("w", RESULT(2) COMMAND("'return', 'losers': [2]"), "");
+    SHOWS("w", "[.unknownSteps[] | .items, .cause]", "[[2],'abandoned']");
+}
+
+static void a_deadline_stops_the_write_after_a_child_that_commits(void **)
+{
+    committing_part_deploy();
+    child_then(CANCEL(1) WORK(3, ""));
+    step_complete("/ship/");
+    RUNNING("w", "");
+    assert_json(driver_why("w", "[.waits[].doubt.check | strings]"), "['caught-effect']");
+}
+
+static void the_cancel_of_a_function_lists_no_committed_child(void **)
+{
+    committing_part_deploy();
+    turn("w", START CHILD(1, ""), "");
+    control("w", CONTROL_CANCEL);
+    turn("w", CANCELLED CANCEL(1) WORK(2, ""), "");
+    step_complete("/ship/");
+    carry("w", 2, RESULT(2) RETURN(0));
+    SHOWS("w", LISTED, "['cancelled']");
+}
+
+static void a_function_that_commits_is_listed_as_a_loser(void **)
+{
+    driver_deploy(DRIVER_HEAD("race", "1.0.0", "") //
+                  "do: [ { race: { fork: { compete: true, branches: [ { nap: { wait: PT1S } },\n"
+                  "  { send: { run: { workflow:\n"
+                  "    { namespace: test, name: fn, version: latest } } } } ] } } } ]\n");
+    driver_start("race", "r", "{}");
+    const char *quoted = driver_history("r", "[.events[].session | strings][0]");
+    const char *child = text("%.36s", quoted + 1);
+    turn(child, START WORK(1, COMMITS), "");
+    driver_advance_ms(1000);
+    complete(child, 1);
+    turn(child, RESULT(1) RETURN(0), "");
+    SHOWS("r", LISTED, "['completed','abandoned']");
+}
+
 /* ---- definitions ---- */
 
 static void a_catch_waits_but_another_branch_does_not(void **state)
@@ -450,6 +515,11 @@ int main(void)
         CASE(a_recalled_child_waits_for_its_own_child_again),
         CASE(a_fork_replays_the_wait),
         CASE(an_older_cluster_does_not_wait),
+        CASE(a_cancelled_child_that_commits_is_listed),
+        CASE(a_completed_loser_that_has_committed_is_listed),
+        CASE(a_deadline_stops_the_write_after_a_child_that_commits),
+        CASE(the_cancel_of_a_function_lists_no_committed_child),
+        CASE(a_function_that_commits_is_listed_as_a_loser),
         CASE(a_catch_waits_but_another_branch_does_not),
         CASE(a_failed_run_loses_the_compensation_of_its_stopped_child),
         CASE(a_late_cancel_ends_the_loop_at_its_continuation),

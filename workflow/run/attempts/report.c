@@ -10,6 +10,7 @@
 #include "workflow/run/attempts/error_headers.h"
 #include "workflow/run/attempts/lease.h"
 #include "workflow/run/attempts/runtime_change.h"
+#include "workflow/run/cancels/lost_commit.h"
 #include "workflow/run/cancels/stopping.h"
 #include "workflow/run/decision/commands.h"
 #include "workflow/run/decision/decision.h"
@@ -382,6 +383,8 @@ enum pawl_error wf_report_take(struct decide *decide, struct run *run, struct to
     run->row.has_committed |= decide->command->has_committed;
     if (decide->command->has_committed)
         TRY(wf_child_commit_note(decide, run, token, step));
+    if (decide->command->has_committed || decide->command->is_irrevocable)
+        TRY(wf_lost_commit_report(decide, run, token, step));
     if (decide->command->leaves_work)
         wf_work_lasts(run);
     TRY(report_of(decide)->outcome == REPORT_COMPLETED ? report_completed(decide, run, token, step)

@@ -18,6 +18,7 @@
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/reports/answer.h"
 #include "workflow/run/reports/child_stop.h"
+#include "workflow/run/state/child_commit.h"
 #include "workflow/run/state/fault.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/run/storage/unknown.h"
@@ -304,6 +305,7 @@ static enum pawl_error child_end(struct decide *decide, struct run *run, enum co
     const struct command *asked = decide->command;
     const struct parent parent = run->row.parent;
     const bool is_stop_awaited = run->row.is_stop_awaited;
+    const bool is_given_up = wf_work_is_given_up(&run->row);
     const struct command command = {
         .kind = CMD_CONTROL,
         .parent.run = parent.run,
@@ -321,6 +323,7 @@ static enum pawl_error child_end(struct decide *decide, struct run *run, enum co
     TRY(wf_run_load(decide, run->id, run));
     TRY(parent_set(decide, run, parent));
     run->row.is_stop_awaited = is_stop_awaited;
+    wf_work_give_up(&run->row, is_given_up);
     return wf_header_put(decide, run->id, &run->row, false);
 }
 
@@ -333,6 +336,7 @@ static enum pawl_error end_take(struct decide *decide, const struct errand *erra
         return errand->is_stopping ? wf_child_stop(decide, errand) : PAWL_OK;
     TRY(error);
     run.row.is_stop_awaited |= errand->is_stopping;
+    wf_work_give_up(&run.row, errand->is_stopping);
     if (!run_status_is_open(run.row.status))
         return wf_header_put(decide, run.id, &run.row, false);
     if (errand->parent.step == 0) /* else the parent's own cancel is deferred until the report */
@@ -407,6 +411,7 @@ static enum pawl_error child_retry(struct decide *decide)
     struct run run;
     TRY(wf_run_load(decide, decide->command->control.run, &run));
     run.row.parent = decide->command->parent;
+    wf_work_give_up(&run.row, false);
     return wf_control_carry_out(decide, &run);
 }
 
@@ -454,6 +459,7 @@ static enum pawl_error retry_take(struct decide *decide, const struct errand *er
     const uint8_t priority = run.row.parent.priority;
     run.row.parent = errand->parent;
     run.row.parent.priority = priority;
+    wf_work_give_up(&run.row, false);
     if (run.failed.count > 0) {
         TRY(failed_retry(decide, errand, &run, &refusal));
         if (refusal == PAWL_OK)

@@ -10,6 +10,7 @@
 #include "workflow/run/decision/loop.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/effects.h"
+#include "workflow/run/state/child_commit.h"
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/undo_pages/undo_pages.h"
@@ -108,6 +109,7 @@ static enum pawl_error commit_apply(struct decide *decide, struct run *run,
     if (commits_workflow)
         run->row.no_return = NO_RETURN_PASSED;
     wf_work_lasts(run);
+    wf_work_commit(decide, &run->row);
     return wf_unfinished_commit(decide, run, run->definition->tasks[commit.task]);
 }
 

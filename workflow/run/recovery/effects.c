@@ -14,7 +14,7 @@
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"
 
-/* Stored in `work` beside enum work_flag, from cluster version 13 on. */
+/* Stored in `work` beside enum work_flag and state/child_commit.h, from cluster version 13 on. */
 enum {
     WORK_ACCEPTED = 8,  /* a step has failed after it took effect */
     WORK_IN_DOUBT = 16, /* an at-most-once step has had an unknown outcome */
@@ -224,10 +224,12 @@ static bool is_reversible(const struct run *run, const struct token *token)
            wf_run_task(run, &token->frames[count - 1])->compensation->on_completed;
 }
 
-/* Returns whether the run will continue without the token's branch. After the other drains, a
- * cancel compensates the branch, or a retry takes it up again. */
-static bool is_losing(const struct run *run, const struct token *token)
+/* After the other drains, a cancel compensates the branch, or a retry takes it up again. */
+bool wf_branch_has_lost(const struct run *run, const struct token *token)
 {
+    if (!branch_is_in_drain(&token->row))
+        return false;
+
     for (const struct token *leader = run->tokens; leader != NULL; leader = leader->next) {
         const uint32_t scope = branch_led_scope(&leader->row);
         const enum drain_sequel sequel = branch_sequel(&leader->row);
@@ -270,7 +272,7 @@ static enum pawl_error loser_list(struct decide *decide, struct run *run, const 
                                   const struct step_row *step)
 {
     const bool is_reported = !step_is_awaited(step); /* rather than stated by an operator */
-    const bool has_lost = branch_is_in_drain(&token->row) && is_losing(run, token);
+    const bool has_lost = wf_branch_has_lost(run, token);
     if (!is_reported || !(has_lost || is_cancelled_commit(decide, run, token, step)))
         return PAWL_OK;
     return unseen_list(decide, run, token, step,

@@ -12,6 +12,8 @@ uint32_t wf_compensated_frames(const struct run *run, const struct token *token)
 bool wf_effects_are_kept(const struct run *run);
 /* Returns whether giving up this step leaves its outcome unknown. */
 bool wf_effect_is_possible(const struct run *run, const struct step_row *step);
+/* Returns whether the token is in a drain, after which the run continues without its branch. */
+bool wf_branch_has_lost(const struct run *run, const struct token *token);
 /* Names the token's step, which has just ended with an unknown outcome, and stores its
  * compensation. */
 MUST_USE enum pawl_error wf_effect_unknown(struct decide *decide, struct run *run,

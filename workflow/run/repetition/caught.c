@@ -10,6 +10,8 @@
 #include "workflow/rows/code/code_row.h"
 #include "workflow/rows/derived/note.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/decision/decision.h"
+#include "workflow/run/state/child_commit.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"
 #include "workflow/run/storage/unknown.h"
@@ -176,6 +178,30 @@ static enum caught_state listed_state(const struct caught_view *owner, struct by
     return CAUGHT_GONE;
 }
 
+#define COMMIT_SUFFIX "/commit"
+
+/* The key of no step. It stands for any committing step of the child, or of its descendants. */
+static struct bytes commit_key(struct decide *decide, struct id128 child)
+{
+    char id[37];
+    id128_format(child, id);
+    return wf_text(decide, "%s" COMMIT_SUFFIX, id);
+}
+
+static bool is_commit_key(struct bytes key)
+{
+    enum { ID_BYTES = 36 };
+    return key.size > ID_BYTES && bytes_equal(bytes_of(key.data + ID_BYTES, key.size - ID_BYTES),
+                                              BYTES_LITERAL(COMMIT_SUFFIX));
+}
+
+static enum caught_state commit_state(const struct run_row *child)
+{
+    if (wf_work_is_committed(child))
+        return CAUGHT_DONE;
+    return run_status_is_open(child->status) ? CAUGHT_IN_ORDER : CAUGHT_GONE;
+}
+
 static enum pawl_error descendant_state(const struct changes *rows, struct bytes key,
                                         enum caught_state *state_out)
 {
@@ -186,6 +212,11 @@ static enum pawl_error descendant_state(const struct changes *rows, struct bytes
     const enum pawl_error error = find_header(rows, id, &header);
     if (error != PAWL_OK)
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+    if (is_commit_key(key)) {
+        *state_out = commit_state(&header);
+        return PAWL_OK;
+    }
+
     TRY(wf_caught_view_read(rows, id, &header, NULL, &owner));
     *state_out = listed_state(&owner, key);
 
@@ -479,7 +510,8 @@ enum pawl_error wf_caught_child_note(struct decide *decide, struct run *run,
                                       .step_last = run->row.step_last,
                                       .is_caught = step_state_of(step) == STEP_COMPLETED}};
     TRY(wf_idempotency_key(decide->arena, run->id, step, &family.model.own_key));
-    return family_collect(&family, id, &child);
+    TRY(family_collect(&family, id, &child));
+    return run_status_is_open(child.status) ? family_add(&family, commit_key(decide, id)) : PAWL_OK;
 }
 
 enum pawl_error wf_caught_inherit(struct decide *decide, struct run *run, struct id128 earlier)
@@ -704,6 +736,13 @@ enum pawl_error wf_caught_delete(struct decide *decide, struct run *run, struct 
     if (record != NULL)
         record_remove(run, record);
     return PAWL_OK;
+}
+
+enum pawl_error wf_caught_commit_rule_out(struct decide *decide, struct run *run,
+                                          struct id128 child)
+{
+    return run->row.caught_count > 0 ? wf_caught_delete(decide, run, commit_key(decide, child))
+                                     : PAWL_OK;
 }
 
 enum pawl_error wf_caught_complete(struct decide *decide, struct run *run,

@@ -11,6 +11,7 @@
  *    run's record keeps the statement. A function's own settlement deletes the record
  *    (reports/own_settlement.h).
  * 4. A replay records nothing, because its history shows where the run has stopped.
+ * 5. A child that is given up has one more record, which stops the run if that child commits.
  *
  * For example, a payment times out, and the `catch` calls a second bank. The record of the payment
  * stops that call. After `settle --effect none`, the record points to nothing, and is deleted. */
@@ -87,6 +88,9 @@ bool wf_deadline_has_won(const struct run *run, const struct token *token);
 /* Records an operator's statement that listed work has happened, before it leaves the list. */
 MUST_USE enum pawl_error wf_caught_confirm(struct decide *decide, struct run *run,
                                            struct bytes key);
+/* Deletes the record of a commit that the run `child` has not made before it stopped. */
+MUST_USE enum pawl_error wf_caught_commit_rule_out(struct decide *decide, struct run *run,
+                                                   struct id128 child);
 /* Deletes the record of a step that has got a result after all. */
 MUST_USE enum pawl_error wf_caught_complete(struct decide *decide, struct run *run,
                                             const struct step_row *step);

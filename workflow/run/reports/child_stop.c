@@ -1,13 +1,18 @@
 #include "workflow/run/reports/child_stop.h"
 
 #include "workflow/rows/find.h"
+#include "workflow/run/cancels/lost_commit.h"
 #include "workflow/run/cancels/stopping.h"
+#include "workflow/run/decision/decision.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/execute/advance.h"
+#include "workflow/run/execute/ending.h"
 #include "workflow/run/execute/family.h"
 #include "workflow/run/recovery/abandoned.h"
 #include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
+#include "workflow/run/repetition/caught.h"
+#include "workflow/run/state/child_commit.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/run/undo_pages/undo_pages.h"
 
@@ -40,8 +45,10 @@ static bool has_child(const struct token_row *place, struct id128 child)
 /* Returns whether the run compensates the child already, or a retry could take its result. */
 static bool is_still_wanted(const struct run *run, struct id128 child)
 {
-    if (!run_status_is_open(run->row.status))
-        return true;
+    const struct token_row *failed = run->failed.elements;
+    for (size_t i = 0; i < run->failed.count; i++)
+        if (has_child(&failed[i], child))
+            return true;
     for (const struct token *token = run->tokens; token != nullptr; token = token->next)
         if (has_child(&token->row, child))
             return true;
@@ -52,6 +59,68 @@ static bool is_still_wanted(const struct run *run, struct id128 child)
         if (operations[i].place.count > 0 && has_child(operations[i].place.elements, child))
             return true;
     return false;
+}
+
+/* A drain revokes the call of a child when it starts, and ends its branch only later. */
+static bool is_of_lost_branch(const struct run *run, struct id128 child)
+{
+    for (const struct token *token = run->tokens; token != nullptr; token = token->next)
+        if (has_child(&token->row, child) && !token->row.awaited.is_undo)
+            return wf_branch_has_lost(run, token);
+    return false;
+}
+
+/* A run that is cancelled, or compensates its failure, reports a commit as `committed` instead. */
+static bool continues_without(const struct run *run, struct id128 child)
+{
+    const bool goes_forward =
+        run_status_is_open(run->row.status)
+            ? !run_is_being_cancelled(&run->row) && wf_ending_token(run) == nullptr
+            : run->row.status == RUN_COMPLETED || run->failed.count > 0;
+    return goes_forward && (!is_still_wanted(run, child) || is_of_lost_branch(run, child));
+}
+
+/* The cancel of a child that had already stopped leaves no flag in its header. */
+static bool is_lost_commit(const struct run *run, const struct errand *errand,
+                           const struct run_row *child)
+{
+    return wf_work_is_committed(child) &&
+           (errand->kind == ERRAND_CANCEL || wf_work_is_given_up(child)) &&
+           continues_without(run, errand->child);
+}
+
+static enum pawl_error commit_judge(struct decide *decide, struct run *run,
+                                    const struct errand *errand, struct id128 id,
+                                    const struct run_row *child)
+{
+    if (!wf_work_is_committed(child))
+        return wf_caught_commit_rule_out(decide, run, id);
+
+    wf_work_commit(decide, &run->row);
+    if (!is_lost_commit(run, errand, child))
+        return PAWL_OK;
+
+    struct undo_row undo = {};
+    const uint32_t number = wf_undo_of_child(run, errand->child);
+    if (number != 0)
+        TRY(wf_undo_get(decide, run, number, &undo));
+    return wf_lost_commit_list(decide, run, errand->child, child, undo.pointer);
+}
+
+/* The run has finished, or has lost the child's compensation, so only a commit still matters. */
+static enum pawl_error unexpected_take(struct decide *decide, struct run *run,
+                                       const struct errand *errand)
+{
+    struct run_row child;
+    struct id128 id;
+    const enum pawl_error error = find_child(&decide->changes, run->id, errand->child, &id, &child);
+    if (error != PAWL_OK || !is_lost_commit(run, errand, &child))
+        return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+
+    TRY(wf_lost_commit_list(decide, run, errand->child, &child, bytes_of(nullptr, 0)));
+    TRY(wf_unknowns_store(decide, run));
+    TRY(wf_expiry_renew(decide, run->id, &run->row));
+    return wf_header_put(decide, run->id, &run->row, false);
 }
 
 /* A child has compensations left only if it had finished before the cancel arrived. */
@@ -68,8 +137,9 @@ static enum pawl_error child_judge(struct decide *decide, struct run *run, struc
     stop->has_committed = child->has_committed;
     if (wf_work_may_last(child))
         wf_work_lasts(run);
-    return has_work && !is_still_wanted(run, stop->child) ? wf_abandoned_child(decide, run, number)
-                                                          : PAWL_OK;
+    return has_work && run_status_is_open(run->row.status) && !is_still_wanted(run, stop->child)
+               ? wf_abandoned_child(decide, run, number)
+               : PAWL_OK;
 }
 
 enum pawl_error wf_child_stop(struct decide *decide, const struct errand *errand)
@@ -79,7 +149,7 @@ enum pawl_error wf_child_stop(struct decide *decide, const struct errand *errand
     if (error != PAWL_OK)
         return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
     if (!wf_stop_is_expected(&run, errand->child))
-        return PAWL_OK;
+        return unexpected_take(decide, &run, errand);
     TRY(wf_run_define(decide, &run));
 
     struct stopped_child stop = {.child = errand->child};
@@ -92,6 +162,8 @@ enum pawl_error wf_child_stop(struct decide *decide, const struct errand *errand
         TRY(missing_judge(decide, &stop));
     else
         TRY(error == PAWL_OK ? child_judge(decide, &run, id, &child, &stop) : error);
+    if (error == PAWL_OK)
+        TRY(commit_judge(decide, &run, errand, id, &child));
 
     TRY(wf_stop_record(decide, &run, &stop));
     TRY(wf_advance(decide, &run));
