@@ -50,6 +50,20 @@ static void test_an_open_parent_lists_its_loser(void **)
     ABANDONED("completed", "/do/0/race/fork/branches/1/second");
 }
 
+static void test_a_loser_of_another_namespace_is_listed(void **)
+{
+#define FOREIGN(name)                                                                              \
+    "document: { dsl: '1.0.3', namespace: post, name: " name ", version: '1.0.0', "                \
+    "metadata: { pawl: { runBy: [ test ] } } }\n"
+#define SEND TASK("send", "run: { workflow: { namespace: post, name: c, version: latest } }")
+    const struct bytes type = world_type(&driven.lasting, "post", "work");
+    assert_int_equal(dispatch_session_put(driven.dispatch, world_id(2), &type, 1, 1), PAWL_OK);
+    family_start(SAFE DO(RACE(CHILD("first", "d") SEND)), FOREIGN("c") DO(SHIP));
+    step_complete("/post/");
+    step_complete("/ship/");
+    SHOWS("[.unknownSteps[] | .type, .cause]", "[\"post/c:1.0.0\",\"abandoned\"]");
+}
+
 static void test_a_loser_that_has_finished_before_its_cancel_is_listed(void **)
 {
     family_start(SAFE DO(RACE(CHILDREN)), LOSER(SHIP));
@@ -147,6 +161,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         AT_EACH_POSITION(test_a_finished_parent_lists_its_loser),
         CASE(test_an_open_parent_lists_its_loser),
+        CASE(test_a_loser_of_another_namespace_is_listed),
         CASE(test_a_loser_that_has_finished_before_its_cancel_is_listed),
         CASE(test_a_loser_that_stops_during_a_drain_is_listed),
         AT_EACH_POSITION(test_another_loser_is_not_listed),
