@@ -5,7 +5,7 @@
 #include "workflow/run/commits/kept_operations.h"
 #include "workflow/run/decision/decision.h"
 #include "workflow/run/recovery/effects.h"
-#include "workflow/run/state/child_commit.h"
+#include "workflow/run/repetition/child_commit.h"
 #include "workflow/run/state/item.h"
 
 enum pawl_error wf_lost_commit_list(struct decide *decide, struct run *run, struct id128 child,

@@ -10,7 +10,7 @@
 #include "workflow/run/decision/loop.h"
 #include "workflow/run/eval/undo.h"
 #include "workflow/run/recovery/effects.h"
-#include "workflow/run/state/child_commit.h"
+#include "workflow/run/repetition/child_commit.h"
 #include "workflow/run/state/item.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/undo_pages/undo_pages.h"

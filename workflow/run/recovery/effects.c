@@ -14,7 +14,8 @@
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"
 
-/* Stored in `work` beside enum work_flag and state/child_commit.h, from cluster version 13 on. */
+/* Stored in `work` beside enum work_flag, from cluster version 13 on. The two highest bits are in
+ * repetition/child_commit.h. */
 enum {
     WORK_ACCEPTED = 8,  /* a step has failed after it took effect */
     WORK_IN_DOUBT = 16, /* an at-most-once step has had an unknown outcome */

@@ -11,7 +11,7 @@
 #include "workflow/rows/derived/note.h"
 #include "workflow/rows/find.h"
 #include "workflow/run/decision/decision.h"
-#include "workflow/run/state/child_commit.h"
+#include "workflow/run/repetition/child_commit.h"
 #include "workflow/run/state/outcome.h"
 #include "workflow/run/state/visit.h"
 #include "workflow/run/storage/unknown.h"

@@ -12,7 +12,7 @@
 #include "workflow/run/recovery/commit.h"
 #include "workflow/run/recovery/effects.h"
 #include "workflow/run/repetition/caught.h"
-#include "workflow/run/state/child_commit.h"
+#include "workflow/run/repetition/child_commit.h"
 #include "workflow/run/state/retention.h"
 #include "workflow/run/undo_pages/undo_pages.h"
 

@@ -1,6 +1,6 @@
 /* What the header of a child records for cancels/lost_commit.h, from cluster version 17 on. */
-#ifndef PAWL_WORKFLOW_RUN_STATE_CHILD_COMMIT_H
-#define PAWL_WORKFLOW_RUN_STATE_CHILD_COMMIT_H
+#ifndef PAWL_WORKFLOW_RUN_REPETITION_CHILD_COMMIT_H
+#define PAWL_WORKFLOW_RUN_REPETITION_CHILD_COMMIT_H
 
 #include "proto/messages/peer_messages.h"
 #include "workflow/run/decision/decide.h"
