@@ -102,7 +102,10 @@ bool delivered_create(struct table *table)
     if (is_postgresql)
         append(sql, "do $$ begin if (select pg_get_userbyid(relowner) from pg_class where oid = "
                     "'pawl_outbox'::regclass) = current_user then ");
-    append(sql, "%s%s", sql_of(table)->schema, is_postgresql ? "end if; end $$" : "");
+    append(sql, "%s", sql_of(table)->schema);
+    if (is_postgresql)
+        append(sql, "else raise insufficient_privilege using message = 'the user ' || current_user "
+                    "|| ' does not own pawl_outbox'; end if; end $$");
     return table_execute(table, sql, &(uint64_t){0});
 }
 

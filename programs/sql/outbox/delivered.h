@@ -14,7 +14,7 @@ const char *delivered_schema(enum dialect dialect);
 
 /* A database that 0.8.0 has set up has no such table. */
 bool delivered_exists(struct table *table, bool *exists_out);
-/* Adds the table to such a database. It can also succeed without having done so. */
+/* Adds the table to such a database. In PostgreSQL, this fails unless the user owns pawl_outbox. */
 bool delivered_create(struct table *table);
 /* Returns the statement that copies a row of pawl_outbox, whose parameters are the log index and
  * `seq`. Returns NULL on a failure. */

@@ -146,14 +146,19 @@ static bool copies_inspect(struct round *round)
 
     if (!exists && outbox->copies != COPIES_WITHOUT_TABLE) {
         /* Waiting for an administrator instead would turn an upgrade into an outage. */
-        (void)delivered_create(&round->table);
+        const bool has_created = delivered_create(&round->table);
+        const struct failure failure = round->table.failure;
+        /* The creation also fails if another connector has just made the table. */
         if (round->table.connection->is_broken || !delivered_exists(&round->table, &exists))
             return false;
-        log_print(exists ? "info" : "warn", "%s: %s", outbox->pool->name,
-                  exists ? "created the table pawl_delivered"
-                         : "this user cannot create the table pawl_delivered, without which a "
-                           "restore loses the rows after its backup; run the statements that "
-                           "`pawl sql schema` prints");
+
+        if (has_created)
+            log_print("info", "%s: created the table pawl_delivered", outbox->pool->name);
+        else if (!exists)
+            log_print("warn",
+                      "%s: cannot create the table pawl_delivered: %s; without it, a restore loses "
+                      "the rows after its backup; run the statements that `pawl sql schema` prints",
+                      outbox->pool->name, failure.text);
     }
     outbox->copies = exists ? COPIES_KEPT : COPIES_WITHOUT_TABLE;
     return !exists || !may_send(outbox) || delivered_has_expired(&round->table, &round->must_prune);

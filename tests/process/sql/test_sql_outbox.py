@@ -388,11 +388,18 @@ def test_an_older_database_gets_the_table_of_delivered_rows(test, dialect):
     if dialect != 'postgresql':
         return
 
+    # An obstacle other than a permission is reported in the database's words.
+    shop.server.query("drop table pawl_delivered; create type pawl_delivered as enum ('taken')")
+    wait_until('the warning', lambda: 'already exists (SQLSTATE 42710)' in shop.program.log())
+    shop.program.terminate()
+    assert shop.program.wait() == 0
+    shop.server.query('drop type pawl_delivered')
+
     # A user that does not own the outbox delivers as before.
     shop.server.administer('alter table pawl_outbox owner to current_user')
     shop.server.administer('grant all on pawl_outbox to shop')
-    shop.server.query('drop table pawl_delivered')
-    wait_until('the warning', lambda: 'cannot create the table' in shop.program.log())
+    shop.start()
+    wait_until('the warning', lambda: 'shop does not own pawl_outbox' in shop.program.log())
     shop.insert(('once', {'id': 'not-kept'}))
     shop.settle()
     assert shop.runs('once') == 2
