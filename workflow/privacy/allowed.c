@@ -58,7 +58,7 @@ bool allowed_message(struct bytes reason)
     return allowed_names_have(reasons, reason);
 }
 
-const struct allowed allowed_reason_values = {.shown = "failsSchema,cause"};
+const struct allowed allowed_reason_values = {.shown = "failsSchema,cause,archiveNotSearched"};
 
 const struct allowed allowed_error_answer = {.shown = "run,workflowId,status,quota,max,until"};
 

@@ -43,6 +43,8 @@ struct descendants {
     uint64_t deleted_count, remaining_count;
     struct list remaining;    /* struct child_run: the first ones */
     uint64_t unsettled_count; /* of the deleted ones; in a batch, with the selected runs */
+    /* A child that is no longer stored may be in the archive of the run's namespace, or another. */
+    bool may_be_in_own_archive, may_be_in_other_archive;
 };
 
 extern const struct schema schema_undeploy, schema_child_run, schema_descendants;

@@ -78,6 +78,8 @@ static const struct field descendants_fields[] = {
     FIELD(struct descendants, remaining, 7, FIELD_MESSAGE, .is_list = true,
           .schema = &schema_child_run),
     FIELD(struct descendants, unsettled_count, 8, FIELD_U64),
+    FIELD(struct descendants, may_be_in_own_archive, 9, FIELD_BOOL),
+    FIELD(struct descendants, may_be_in_other_archive, 10, FIELD_BOOL),
 };
 const struct schema schema_descendants =
     SCHEMA("descendants", struct descendants, descendants_fields);

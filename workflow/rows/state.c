@@ -804,6 +804,7 @@ static const struct field retention_row_fields[] = {
     FIELD(struct retention_row, is_in_force, 4, FIELD_BOOL),
     FIELD(struct retention_row, forgotten_index, 5, FIELD_U64),
     FIELD(struct retention_row, is_suspended, 6, FIELD_BOOL),
+    FIELD(struct retention_row, archived_us, 7, FIELD_U64),
 };
 const struct schema schema_retention_row =
     SCHEMA("retention-row", struct retention_row, retention_row_fields);

@@ -801,6 +801,7 @@ struct retention_row {
     bool is_in_force;         /* so have all */
     uint64_t forgotten_index; /* the newest entry that told of a run that was deleted since */
     bool is_suspended;        /* no rule applies, because the runs are to be archived */
+    uint64_t archived_us;     /* when a run was last archived; from cluster version 17 on */
 };
 
 /* Consecutive scheduled times that have all had their run. */

@@ -134,16 +134,19 @@ static void archive_hold(const struct check *check)
         archive_release();
 }
 
-static void dependents_find(struct check *check, const char *query)
+/* Returns whether the archive was searched. */
+static bool dependents_find(struct check *check, const char *query)
 {
     struct remains *remains = &check->remains;
     struct pawl_diag ignored = {0}; /* the search after the deletion reports it */
     archive_hold(check);
-    if (archive_search(check, query, &ignored) == PAWL_OK && check->census.dependent_count > 0)
+    const bool has_searched = archive_search(check, query, &ignored) == PAWL_OK;
+    if (has_searched && check->census.dependent_count > 0)
         remains_add(remains, remains_batch_command(remains, check->archive, query, true),
                     "child workflows are in the archive; erase them there first");
     if (remains->findings.count > 0)
         archive_release();
+    return has_searched;
 }
 
 static void archived_find(struct check *check, const char *query, bool archives)
@@ -217,7 +220,8 @@ static const char *workflow_query(struct check *check, const char *workflow_id)
     return query;
 }
 
-enum exit_code erasure_check_before_run(const struct session *session, struct bytes preview)
+enum exit_code erasure_check_before_run(const struct session *session, struct bytes preview,
+                                        bool *has_searched_out)
 {
     const int64_t count = number_of(preview, "remainingChildCount");
     const struct bytes run = value_member_string(preview, "run");
@@ -236,7 +240,7 @@ enum exit_code erasure_check_before_run(const struct session *session, struct by
                     "another namespace",
                     count);
     else
-        dependents_find(&check, run_query(&check, run));
+        *has_searched_out = dependents_find(&check, run_query(&check, run));
     return check_close(&check, false);
 }
 
@@ -267,7 +271,7 @@ enum exit_code erasure_check_before_batch(const struct session *session)
 {
     struct check check;
     if (check_open(&check, session))
-        dependents_find(&check, session->arguments->values[OPTION_QUERY]);
+        (void)dependents_find(&check, session->arguments->values[OPTION_QUERY]);
     return check_close(&check, false);
 }
 

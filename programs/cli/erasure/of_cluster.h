@@ -8,8 +8,10 @@
 /* For a command that changes nothing. `query` may be NULL. */
 void erasure_warn(const struct session *session, const char *query);
 
-/* `preview` is the answer to a dry run of the deletion. */
-enum exit_code erasure_check_before_run(const struct session *session, struct bytes preview);
+/* `preview` is the answer to a dry run of the deletion. Sets *has_searched_out if it has searched
+ * the archive for children; otherwise the cluster decides whether there can be any. */
+enum exit_code erasure_check_before_run(const struct session *session, struct bytes preview,
+                                        bool *has_searched_out);
 /* `workflow_id` is NULL if the command has named a run. */
 enum exit_code erasure_check_after_run(const struct session *session, const char *workflow_id,
                                        struct bytes run);

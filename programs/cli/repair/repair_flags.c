@@ -95,15 +95,13 @@ static enum exit_code option_pack(struct session *session, const struct repair_o
 }
 
 enum exit_code repair_flags_read(struct session *session, enum repair_scope scope,
-                                 struct bytes pairs, struct buffer *json)
+                                 struct bytes pairs, bool checks_archive, struct buffer *json)
 {
     struct buffer packed = {0};
     enum exit_code code = EXIT_OK;
     const struct counted options = counted_map(&packed);
     pack_value(&packed, pairs);
-    pack_optional_flag(&packed, "checksArchive", /* in erasure/of_cluster.h */
-                       scope == REPAIR_OF_BATCH &&
-                           strcmp(session->arguments->command->verb, "delete") == 0);
+    pack_optional_flag(&packed, "checksArchive", checks_archive);
 
     /* In a batch, flags such as --id and --dry-run have another meaning. */
     for (const struct repair_option *each = repair_options; each->name != NULL; each++)

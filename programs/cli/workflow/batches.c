@@ -412,10 +412,12 @@ static enum exit_code query_begin(const struct arguments *arguments, struct pawl
     enum exit_code code = session_open(&session, arguments);
     if (code != EXIT_OK)
         return code;
+    const bool deletes = batch->asks == delete_operation(arguments);
     const enum pawl_error error = given_read(&session, &given, batch);
-    code = error == PAWL_OK ? repair_flags_read(&session, REPAIR_OF_BATCH,
-                                                buffer_bytes(&given.list.outputs), &given.options)
-                            : session_fail(&session, error, NULL);
+    code = error == PAWL_OK
+               ? repair_flags_read(&session, REPAIR_OF_BATCH, buffer_bytes(&given.list.outputs),
+                                   deletes, &given.options)
+               : session_fail(&session, error, NULL);
     batch->options_json = (const char *)given.options.data;
     if (code == EXIT_OK)
         code = begin(&session, batch);

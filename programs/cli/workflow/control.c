@@ -476,23 +476,30 @@ static enum exit_code ask(struct session *session, const struct pawl_target *tar
     return session_fail(session, error, hint);
 }
 
-static enum exit_code operate(struct session *session, const struct pawl_target *target)
+static enum exit_code operation_send(struct session *session, const struct pawl_target *target,
+                                     bool has_searched_archive)
 {
     struct buffer options = {0};
     enum pawl_act act = repair_operation_named(session->arguments->command->verb);
     if (act == PAWL_ACT_DELETE)
         act = delete_operation(session->arguments);
 
-    enum exit_code code = repair_flags_read(session, REPAIR_OF_RUN, bytes_of(NULL, 0), &options);
+    enum exit_code code = repair_flags_read(session, REPAIR_OF_RUN, bytes_of(NULL, 0),
+                                            has_searched_archive, &options);
     if (code == EXIT_OK)
         code = ask(session, target, act, (const char *)options.data);
     buffer_done(&options);
     return code;
 }
 
+static enum exit_code operate(struct session *session, const struct pawl_target *target)
+{
+    return operation_send(session, target, false);
+}
+
 /* Any error of the dry run is left to the deletion itself. */
 static enum exit_code deletion_check(const struct session *session,
-                                     const struct pawl_target *target)
+                                     const struct pawl_target *target, bool *has_searched_out)
 {
     const struct pawl_control control = {.size = sizeof control,
                                          .act = delete_operation(session->arguments),
@@ -504,7 +511,7 @@ static enum exit_code deletion_check(const struct session *session,
     enum exit_code code = EXIT_OK;
     if (pawl_control(session->pawl, &control, &answer, NULL) == PAWL_OK) {
         preview.data = pawl_answer_msgpack(answer, &preview.size);
-        code = erasure_check_before_run(session, preview);
+        code = erasure_check_before_run(session, preview, has_searched_out);
     }
     pawl_answer_free(answer);
     return code;
@@ -514,9 +521,10 @@ static enum exit_code delete_it(struct session *session, const struct pawl_targe
 {
     const bool is_dry = session->arguments->values[OPTION_DRY_RUN] != NULL;
     const bool checks = !is_dry && session->arguments->values[OPTION_ONLY_THESE] == NULL;
-    enum exit_code code = checks ? deletion_check(session, target) : EXIT_OK;
+    bool has_searched_archive = false;
+    enum exit_code code = checks ? deletion_check(session, target, &has_searched_archive) : EXIT_OK;
     if (code == EXIT_OK)
-        code = operate(session, target);
+        code = operation_send(session, target, has_searched_archive);
 
     if (code == EXIT_NOT_FOUND || (code == EXIT_OK && is_dry))
         erasure_warn(session, NULL);

@@ -19,6 +19,8 @@ static const struct {
     enum reason_id id;
     const char *value, *hint;
 } hints[] = {
+    {REASON_CHILDREN_REMAIN, "archiveNotSearched",
+     "pawl batch delete --archive DIR erases archived workflows; --only-these deletes the run"},
     {REASON_CLUSTER_NOT_FORMED, NULL, join},
     {REASON_CLUSTER_PAUSED, NULL, resume_cluster},
     {REASON_COMPENSATION_HAS_OLD_INPUT, "canMove", "use pawl wf move --to TASK --input JSON"},

@@ -154,7 +154,7 @@ paths:
         - &onlyThese
           name: onlyThese
           in: query
-          description: Delete the run although child workflows remain.
+          description: Delete the run although child workflows remain, or may be archived.
           schema: {type: boolean}
       responses:
         '200':

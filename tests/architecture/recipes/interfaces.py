@@ -58,7 +58,9 @@ OPTIONS = "proto/messages/repair_options.def"
 REPLAY = "workflow/run/control/replay.c"
 
 # The fragments of these operations have them, or the gateway sets them.
-NOT_IN_CONTROL = ["archived", "listChildren", "onlyThese", "startedRun", "unchangedSince"]
+NOT_IN_CONTROL = [
+    "archived", "checksArchive", "listChildren", "onlyThese", "startedRun", "unchangedSince",
+]
 NOT_IN_BATCHES = ["cause", "checksArchive", "listChildren"]
 NOT_REPLAYED = [
     # They only decide whether a request is accepted, and a replay skips those checks.

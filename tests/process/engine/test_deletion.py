@@ -219,6 +219,58 @@ def case_children_are_listed_or_deleted(test):
     assert (count('kid'), count('leaf')) == (2, 2)
 
 
+def test_a_run_stays_if_a_child_may_be_archived(test):
+    test.cluster(1).form()
+    test.spawn('work', test.words('run', '--type', 'work:1.0.0', '--', 'echo', '{}'))
+    deploy(test, 'leaf', DONE % 'leaf')
+    deploy(test, 'far', DONE % 'far', namespace='other', pawl='{runBy: [default]}')
+    tasks = {'awaits': child('leaf'), 'detaches': child('leaf', wait='false'),
+             'top': child('awaits'), 'crosses': child('far', namespace='other'),
+             'works': "work: {call: 'work:1.0.0'}"}  # which is also how a history names a child
+    for name, task in tasks.items():
+        deploy(test, name, f'do: [{task}]')
+        finish(test, name, name)
+    gateway = Gateway(test).start()
+
+    def delete(workflow, options=''):
+        path = f'/v1/namespaces/default/workflows/{workflow}'
+        answer = gateway.delete(f'{path}?children=true{options}')
+        return answer.status, answer.json.get('values', {}).get('archiveNotSearched', False)
+
+    def delete_after_its_child(workflow):
+        finish(test, 'awaits', workflow)
+        [leaf] = test.pawl_ok('-o', 'json', 'wf', 'ls', f'@parent = {workflow}').json['workflows']
+        assert delete(leaf['workflowId']) == (200, False)
+        return delete(workflow)
+
+    def archive(definition, namespace):
+        def is_archived():
+            test.pawl_ok('archive', test.path(namespace), '--older-than=0s', '--definition',
+                         definition, namespace=namespace)
+            return test.pawl_ok('wf', 'count', f'definition = {definition}',
+                                namespace=namespace).out.strip() == '0'
+
+        wait_until('the archiving', is_archived)
+
+    archive('far', 'other')
+    assert delete('crosses') == (409, True)
+    assert delete_after_its_child('never-archived') == (200, False)
+    assert delete('unknown') == (404, False)
+
+    archive('leaf', 'default')
+    for workflow in 'awaits', 'detaches', 'top':
+        assert delete(workflow) == (409, True), workflow
+        assert delete(workflow, '&onlyThese=true') == (200, False)
+    assert delete('unknown') == (404, True)
+    assert delete_after_its_child('after-the-archiving') == (200, False)
+
+    # Older releases have recorded nothing but the suspension.
+    test.pawl_ok('retention', 'suspend', '-n', 'default')
+    assert delete_after_its_child('suspended') == (409, True)
+    finish(test, 'top', 'whole')
+    assert delete('whole') == delete('works') == (200, False)
+
+
 def case_what_stays_after_an_erasure(test):
     """Follows docs/operating/personal-data.md."""
     node = test.cluster(1).form().nodes[0]

@@ -180,6 +180,33 @@ def test_a_family_is_erased_from_both_the_cluster_and_the_archive(test: Any, arc
     assert not any(subprocess.check_output(['zstdcat', path]) for path in folder.rglob('*.zst'))
 
 
+def test_a_run_stays_until_its_archived_child_is_erased(test: Any) -> None:
+    """Only a deletion through the socket can search the archive."""
+    folder = Path(test.path('archive'))
+    folder.mkdir()
+    [machine] = Site(test, archive={'to': 'archive'}).start()
+    socket = ('--connection', machine.data / 'pawl.sock')
+    machine.deploy('default', 'check', {'set': {'name': 'MARKER'}})
+    machine.pawl('def', 'deploy', test.write('order.yaml', ORDER))
+    machine.pawl('wf', 'start', 'order', '--id', 'a', '-i', '{"customer": 4711}', '--wait')
+    machine.pawl('auth', 'create', 'app', '--can', 'control', '--out', test.path('app.pawl'))
+    wait_until('the first pass', (folder / '_audit').exists)
+
+    def is_archived() -> bool:
+        test.pawl_ok(*socket, 'archive', folder / 'default', '-n', 'default', '--older-than=0s',
+                     '--definition', 'check')
+        return machine.pawl('wf', 'count')['count'] == 1
+
+    wait_until('the archiving', is_archived)
+    remote = test.pawl('--connection', test.path('app.pawl'), 'wf', 'delete', 'a', '--children')
+    assert remote.code == 4 and 'may be in an archive' in remote.err, remote
+    assert '--only-these' in remote.err and machine.pawl('wf', 'count')['count'] == 1
+
+    test.pawl(*socket, *next_command(test.pawl(*socket, 'wf', 'delete', 'a')))
+    test.pawl_ok(*socket, 'wf', 'delete', 'a')
+    assert not any(subprocess.check_output(['zstdcat', path]) for path in folder.rglob('*.zst'))
+
+
 def test_an_expiry_keeps_the_files_that_newer_runs_need(test: Any) -> None:
     site = ArchivingMachine(test)
     site.archive('last-year', 1, 'scan', 'terms')

@@ -7,6 +7,8 @@
 #include "workflow/filter/status.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/rows/find.h"
+#include "workflow/run/execute/child.h"
+#include "workflow/run/state/retention.h"
 
 enum { ID_BYTES = sizeof(struct id128) };
 
@@ -41,6 +43,40 @@ static void row_next(struct walk *walk)
     walk->work++;
 }
 
+/* The decision that starts a child generates its ID, which therefore begins with the time of that
+ * decision, in every release. The session of a worker is random. */
+static bool starts_child(const struct journal_record *record, const struct journal_event *event)
+{
+    return !record->is_past &&
+           (event->kind == EV_STEP_HANDED_OUT || event->kind == EV_TASK_COMPLETED) &&
+           be64_get(event->session.byte) == run_id_beginning(record->time_us - record->computed_us);
+}
+
+/* An archived child leaves no row, so it looks like one that was deleted or could not start. */
+static enum pawl_error archiving_note(struct walk *walk, struct id128 parent,
+                                      const struct journal_event *start, uint64_t started_us)
+{
+    const struct errand errand = {.namespace_name = walk->namespace_name, .type = start->type};
+    const struct bytes space = wf_child_name(&errand).namespace_name;
+    bool *may_be_archived = bytes_equal(space, walk->namespace_name)
+                                ? &walk->found.may_be_in_own_archive
+                                : &walk->found.may_be_in_other_archive;
+    struct retention_row retention;
+    struct run_row row;
+    struct id128 run;
+    if (*may_be_archived)
+        return PAWL_OK;
+
+    enum pawl_error error =
+        changes_get_row(&walk->rows, TABLE_RETENTION, space, &schema_retention_row, &retention);
+    if (error == PAWL_OK && wf_may_have_archived(&retention, started_us)) {
+        walk->work++;
+        error = find_child(&walk->rows, parent, start->session, &run, &row);
+        *may_be_archived = error == PAWL_E_NOT_FOUND;
+    }
+    return error == PAWL_E_NOT_FOUND ? PAWL_OK : error;
+}
+
 /* A history names a child's workflow ID where it otherwise names the session of a worker. */
 static enum pawl_error assignees_collect(struct walk *walk, struct id128 run)
 {
@@ -62,6 +98,8 @@ static enum pawl_error assignees_collect(struct walk *walk, struct id128 run)
         TRY(journal_record_read(value, &walk->row_arena, &record));
         const struct journal_event *events = record.events.elements;
         for (size_t i = 0; i < record.events.count; i++) {
+            if (walk->children == NULL && starts_child(&record, &events[i]))
+                TRY(archiving_note(walk, run, &events[i], record.time_us));
             if (id128_is_none(events[i].session) || id128_equal(events[i].session, last))
                 continue;
             last = events[i].session;

@@ -147,13 +147,28 @@ static enum pawl_error scan_take(struct decide *decide, const struct run *run,
 
 /* A child has neither the ID nor the attributes of its parent, so nothing else would lead to it.
  * A caller that has `seen` the history keeps the link in its archive. A batch checks for itself. */
-static bool loses_children(const struct decide *decide, const struct descendants *found)
+static enum pawl_error links_check(struct decide *decide, const struct descendants *found)
 {
     const struct msg_control *control = &decide->command->control;
     const bool is_in_batch = id128_is_none(decide->command->request);
     const bool keeps_link = control->seen.size > 0;
-    return found->remaining_count > 0 && decide->context->level >= LEVEL_WHOLE_ERASURES &&
-           !is_in_batch && !keeps_link && !control->is_dry_run && !control->leaves_children;
+    if (decide->context->level < LEVEL_WHOLE_ERASURES || is_in_batch || keeps_link ||
+        control->is_dry_run || control->leaves_children)
+        return PAWL_OK;
+
+    if (found->remaining_count > 0)
+        return wf_reject(decide, PAWL_E_CONFLICT, REASON(CHILDREN_REMAIN),
+                         "child workflows of the run would remain; nothing was deleted; delete "
+                         "them first, or the run together with its finished children");
+    if (found->may_be_in_other_archive ||
+        (found->may_be_in_own_archive && !control->checks_archive))
+        return wf_reject(
+            decide, PAWL_E_CONFLICT,
+            REASON_WITH(decide->arena, CHILDREN_REMAIN, named_flag("archiveNotSearched", true)),
+            "a child workflow of the run is not in the cluster, and may be in an archive that was "
+            "not searched; nothing was deleted; erase the child there first, then accept that "
+            "children remain");
+    return PAWL_OK;
 }
 
 enum pawl_error wf_run_delete(struct decide *decide, struct run *run)
@@ -166,10 +181,7 @@ enum pawl_error wf_run_delete(struct decide *decide, struct run *run)
     TRY(remaining_refresh(decide, found));
     if (found->deleted.size > 0)
         TRY(finished_delete(decide, run, found));
-    if (loses_children(decide, found))
-        return wf_reject(decide, PAWL_E_CONFLICT, REASON(CHILDREN_REMAIN),
-                         "child workflows of the run would remain; nothing was deleted; delete "
-                         "them first, or the run together with its finished children");
+    TRY(links_check(decide, found));
     decide->descendants = descendants_exist(found) ? found : NULL;
     return PAWL_OK;
 }

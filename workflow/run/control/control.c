@@ -147,6 +147,21 @@ enum pawl_error wf_started_run_follow(struct decide *decide, struct bytes namesp
     return error == PAWL_E_NOT_FOUND ? missed(decide, workflow_id, started) : error;
 }
 
+/* A client that erases data must not take an archived run for one that is gone. */
+static enum pawl_error missed_deletion_explain(struct decide *decide, struct bytes namespace_name)
+{
+    struct retention_row retention;
+    TRY(wf_retention_get(decide, namespace_name, &retention));
+    if (!wf_may_have_archived(&retention, 0))
+        return PAWL_E_NOT_FOUND;
+
+    const struct pawl_diag miss = decide->decision->diag;
+    return wf_reject(
+        decide, PAWL_E_NOT_FOUND,
+        REASON_ADD(decide->arena, decide->decision->reason, named_flag("archiveNotSearched", true)),
+        "%s in the cluster, but it may be in the namespace's archive", miss.text);
+}
+
 /* Finds the run that a client's command addresses. */
 static enum pawl_error addressed_find(struct decide *decide, struct run *run_out)
 {
@@ -156,8 +171,13 @@ static enum pawl_error addressed_find(struct decide *decide, struct run *run_out
     struct id128 started, id = control->run;
     TRY(control_started_run(control, &started, &decide->decision->diag));
 
-    TRY(wf_started_run_follow(decide, namespace_name, control->workflow_id, started, &id));
-    return wf_run_find(decide, namespace_name, control->workflow_id, id, run_out);
+    enum pawl_error error =
+        wf_started_run_follow(decide, namespace_name, control->workflow_id, started, &id);
+    if (error == PAWL_OK)
+        error = wf_run_find(decide, namespace_name, control->workflow_id, id, run_out);
+    return error == PAWL_E_NOT_FOUND && acts[control->act].ends_as == RUN_FORGOTTEN
+               ? missed_deletion_explain(decide, namespace_name)
+               : error;
 }
 
 /* How many things are left to be undone before the run has ended. */
@@ -370,12 +390,14 @@ static enum pawl_error run_delete(struct decide *decide, struct run *run)
     if (is_needed)
         return wf_reject(decide, PAWL_E_CONFLICT, REASON(NEEDED_BY_PARENT),
                          "its parent workflow may still compensate it; delete the parent first");
-    if (decide->command->control.is_archived)
+    if (decide->command->control.is_archived) {
         TRY(wf_audit_hourly(decide, run->row.namespace_name, "workflows-archived"));
-    else
+        TRY(wf_retention_note_archiving(decide, run->row.namespace_name));
+    } else {
         TRY(wf_audit_with_reason(decide, run->row.namespace_name, "workflow-deleted",
                                  run->row.workflow_id,
                                  decide->command->control.reason)); /* its history goes with it */
+    }
     const struct owed_work owed = wf_owed_work(&run->row);
     run->discarded_signal_count = owed.counts[OWED_SIGNALS];
     run->discarded_compensation_count = owed.counts[OWED_COMPENSATIONS];

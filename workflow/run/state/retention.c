@@ -1,5 +1,6 @@
 #include "workflow/run/state/retention.h"
 
+#include "proto/messages/peer_messages.h"
 #include "proto/value/counted.h"
 #include "workflow/rows/derived/attention.h"
 #include "workflow/rows/overflow/backlog.h"
@@ -60,6 +61,25 @@ enum pawl_error wf_retention_forgot(struct decide *decide, struct bytes namespac
     return changes_put_row(&decide->changes, TABLE_RETENTION,
                            arena_copy(decide->arena, namespace_name), &schema_retention_row, &row,
                            false);
+}
+
+enum pawl_error wf_retention_note_archiving(struct decide *decide, struct bytes namespace_name)
+{
+    struct retention_row row;
+    if (decide->context->level < LEVEL_WHOLE_ERASURES)
+        return PAWL_OK;
+
+    TRY(wf_retention_get(decide, namespace_name, &row));
+    row.archived_us = decide->context->now_us;
+    return changes_put_row(&decide->changes, TABLE_RETENTION,
+                           arena_copy(decide->arena, namespace_name), &schema_retention_row, &row,
+                           false);
+}
+
+/* The suspension is the only trace of what was archived below cluster version 17. */
+bool wf_may_have_archived(const struct retention_row *row, uint64_t started_us)
+{
+    return row->is_suspended || (row->archived_us != 0 && row->archived_us >= started_us);
 }
 
 static uint64_t usual_end_us(const struct retention_rule *rule, uint64_t ended_us)

@@ -19,6 +19,11 @@ MUST_USE enum pawl_error wf_retention_get(struct decide *decide, struct bytes na
  * told up to where some may be missing. */
 MUST_USE enum pawl_error wf_retention_forgot(struct decide *decide, struct bytes namespace_name,
                                              uint64_t index);
+/* Call this when a run is deleted because an archive has it. */
+MUST_USE enum pawl_error wf_retention_note_archiving(struct decide *decide,
+                                                     struct bytes namespace_name);
+/* Returns whether an archive can have a run of the namespace that started at that time or later. */
+bool wf_may_have_archived(const struct retention_row *row, uint64_t started_us);
 /* Until when at least, by these rules; UINT64_MAX: for ever. */
 uint64_t wf_retention_ends_us(const struct retention_row *row, struct bytes definition,
                               uint64_t ended_us);
