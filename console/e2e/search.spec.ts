@@ -57,6 +57,42 @@ do: [{ rest: { wait: P1D } }]
   expect(await count('status = waiting and region = south')).toMatchObject({ count: 30 });
 });
 
+test('a bulk deletion leaves or deletes children only on request', async ({ page, cluster }) => {
+  const api = '/v1/namespaces/erasure';
+  const tasks = {
+    check: 'set: { done: true }',
+    order: 'run: { workflow: { namespace: erasure, name: check, version: 1.0.0 } }',
+  };
+  for (const [name, task] of Object.entries(tasks)) {
+    const document = `{ dsl: 1.0.3, namespace: erasure, name: ${name}, version: 1.0.0 }`;
+    await cluster.api('POST', `${api}/definitions`, `document: ${document}\ndo: [a: { ${task} }]`);
+  }
+  for (const workflowId of ['first', 'second'])
+    await cluster.api('POST', `${api}/workflows`, { definition: 'order', workflowId });
+
+  const count = () => cluster.api('GET', `${api}/workflow-count?q=status+%3D+completed`);
+  await expect.poll(count).toMatchObject({ count: 4 });
+
+  async function remove(workflowId: string, option?: string) {
+    await page.goto(`/n/erasure/workflows?q=${encodeURIComponent(`@workflowId = ${workflowId}`)}`);
+    await button(page, 'Bulk action').click();
+    await page.getByRole('dialog').getByLabel('Action').selectOption('delete');
+    if (option) await page.getByRole('dialog').getByLabel(option).check();
+    await submit(page, 'Delete 1 workflow');
+    await expect(page.getByRole('heading', { name: /Delete\s+Completed/ })).toBeVisible();
+  }
+
+  await remove('first');
+  await expect(page.getByText('Child workflows of the run would remain')).toBeVisible();
+  expect(await count()).toMatchObject({ count: 4 });
+
+  await remove('first', 'Also delete their finished child workflows');
+  expect(await count()).toMatchObject({ count: 2 });
+
+  await remove('second', 'Only these');
+  expect(await count()).toMatchObject({ count: 1 });
+});
+
 test('a word has no result only once the requests have been searched too', async ({ page }) => {
   const nothing = page.getByText('No workflow matches this query');
   let release = () => {};
