@@ -109,8 +109,10 @@ def test_a_backup_leaves_the_node_its_reserve_of_disk(test: Any) -> None:
     cover(test, shop.machine.data, 'tmpfs', 'size=250m,mode=700')
     shop.site.settings['backup'] = {'every': '1d', 'keep': 1, 'to': str(shop.backups),
                                     'recipients': [age_key(test)]}
-    shop.open().machine.wait_log('less than 256 MiB of disk space')
-    wait_until('the problem', shop.problem)
+    shop.site.write()
+    # The machine is ready only until the backup fails, which can happen first.
+    shop.machine.start().wait_log('less than 256 MiB of disk space')
+    wait_until('the problem', lambda: 'exited' in shop.problem())
     assert list(shop.backups.iterdir()) == []
 
 
