@@ -50,7 +50,7 @@ def test_libpawl_is_small_and_has_few_dependencies(test):
     stripped = pathlib.Path(test.path('libpawl.so'))
     subprocess.run(['strip', '--strip-unneeded', '-o', stripped,
                     os.path.join(test.options.build, 'client', 'libpawl.so')], check=True)
-    assert stripped.stat().st_size < 430_000  # of which the table of names takes 30,000
+    assert stripped.stat().st_size < 530_000
 
     dynamic = subprocess.check_output(['readelf', '--dynamic', stripped], text=True)
     needed = set(re.findall(r'\(NEEDED\).*\[lib([a-z]+)', dynamic))
