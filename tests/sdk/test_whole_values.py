@@ -166,10 +166,12 @@ def test_a_transfer_may_take_longer_than_the_timeout_of_an_attempt(test, sdk):
     direct.start('keep', 'kept', value)
     direct.result('kept')
 
-    proxy = Proxy(test, [sdk.environment['PAWL_URL']], lambda request: 'trickle')
+    proxy = Proxy(test, [sdk.environment['PAWL_URL']], script('result', then='trickle'))
     client = sdk.client(9000, PAWL_URL=proxy.url)  # An attempt has a third of that.
+    # A first request also loads the HTTP client, which can use up an attempt on busy cores.
+    client.call('request', method='GET', path='workflows')
     answer = client.call('request', method='GET', path='workflows/kept/result')
-    assert (digest(answer['output']), len(proxy.requests)) == (digest(value), 1)
+    assert (digest(answer['output']), len(proxy.seen('result'))) == (digest(value), 1)
 
 
 @pytest.mark.shared
