@@ -65,6 +65,8 @@ endif()
 
 # Full RELRO: all symbols are bound at the start, and their table is read-only from then on.
 add_link_options(LINKER:-z,relro,-z,now)
+# Debian's compiler does both by default, and others do not. A debugger finds symbols by the ID.
+add_link_options(LINKER:--as-needed,--build-id)
 
 # Test builds link about 200 programs, which lld does several times faster.
 find_program(PAWL_LLD ld.lld)

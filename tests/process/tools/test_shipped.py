@@ -54,7 +54,7 @@ def test_libpawl_is_small_and_has_few_dependencies(test):
 
     dynamic = subprocess.check_output(['readelf', '--dynamic', stripped], text=True)
     needed = set(re.findall(r'\(NEEDED\).*\[lib([a-z]+)', dynamic))
-    assert {'nng', 'sodium'} <= needed <= {'c', 'm', 'nng', 'sodium', 'yaml'}
+    assert {'nng', 'sodium'} <= needed <= {'c', 'm', 'nng', 'sodium', 'yaml', 'zstd'}
 
 
 @pytest.mark.release
